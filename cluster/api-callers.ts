@@ -1,7 +1,7 @@
 /** Finds pods that are given the API's address instead of using the Service `kubernetes`. */
 import type { V1ConfigMap, V1Pod } from "@kubernetes/client-node";
-import type { ApiCaller } from "../analysis/conditions/world.ts";
-import { hostOf } from "../analysis/hosts.ts";
+import type { ApiCaller } from "../analysis/world.ts";
+import { hostOf } from "../analysis/support/hosts.ts";
 import type { Api } from "./api.ts";
 import { newKubeConfig } from "./kube-config.ts";
 

@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { homedir } from "node:os";
 import path from "node:path";
 import type { Finding } from "../analysis/finding.ts";
-import { nearest } from "../analysis/suggest.ts";
+import { nearest } from "../analysis/support/suggest.ts";
 import { Api, ApiError, UnreachableError } from "./api.ts";
 import { newKubeConfig } from "./kube-config.ts";
 

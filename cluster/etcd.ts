@@ -1,6 +1,6 @@
 /** What etcdctl prints with `-w json`, read into facts. Ids are in hexadecimal, as in etcd's own tables. */
 import { z } from "zod";
-import type { Member } from "../analysis/quorum.ts";
+import type { Member } from "../analysis/etcd/quorum.ts";
 
 /** Ids are unsigned 64-bit integers, which JSON.parse would round: long numbers become texts, such as `0x8e9e05c52164694d`. */
 export function hexIds(json: string): string {

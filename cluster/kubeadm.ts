@@ -1,7 +1,7 @@
 /** Reads the ClusterConfiguration that kubeadm keeps in the cluster (kubeadm.k8s.io v1beta3 and v1beta4). */
 import { parse, YAMLError } from "yaml";
 import { z } from "zod";
-import type { KubeadmFacts } from "../analysis/etcd-upgrade.ts";
+import type { KubeadmFacts } from "../analysis/etcd/upgrade.ts";
 import { refuse } from "../analysis/finding.ts";
 import { ApiError, type Api } from "./api.ts";
 import { ConnectError } from "./connect.ts";

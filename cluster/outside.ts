@@ -1,6 +1,6 @@
 /** What conditions look at outside the Kubernetes API and its nodes: the AWS account and the answers of resolvers. */
 import { z } from "zod";
-import type { Need, World } from "../analysis/conditions/world.ts";
+import type { Need, World } from "../analysis/world.ts";
 import { AwsAccess } from "./aws/access.ts";
 import { DnsAccess } from "./dns.ts";
 

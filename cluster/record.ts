@@ -1,5 +1,5 @@
 /** Reads the record of the stage last begun. */
-import { RECORD, StageRecord } from "../analysis/stage-record.ts";
+import { RECORD, StageRecord } from "../analysis/documents/record.ts";
 import type { Api } from "./api.ts";
 import { ConnectError } from "./connect.ts";
 

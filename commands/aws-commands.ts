@@ -1,6 +1,6 @@
 /** What commands that work on both sides, Kubernetes and AWS, share. */
 import type { AwsFacts, GroupFacts, TargetGroupFacts } from "../analysis/aws.ts";
-import { vpcFindings } from "../analysis/conditions/workers.ts";
+import { vpcFindings } from "../analysis/conditions/vpc/selection.ts";
 import type { Finding } from "../analysis/finding.ts";
 import type { Inventory } from "../analysis/inventory.ts";
 import {

@@ -1,7 +1,7 @@
 /** What every command is given, and how it says no. */
 import type { Finding } from "../analysis/finding.ts";
 import type { Api } from "../cluster/api.ts";
-import type { CommandDocument } from "./document.ts";
+import type { CommandDocument } from "../analysis/documents/command.ts";
 import type { z } from "zod";
 
 export interface Context {

@@ -1,7 +1,7 @@
 /** etcd by its own tools, `etcdctl` and `etcdutl`, with the addresses and certificates of the config. */
-import { endpointsNow } from "../analysis/members/urls.ts";
-import type { World } from "../analysis/conditions/world.ts";
-import type { Member } from "../analysis/quorum.ts";
+import { endpointsNow } from "../analysis/etcd/urls.ts";
+import type { World } from "../analysis/world.ts";
+import type { Member } from "../analysis/etcd/quorum.ts";
 import { AwsAccess } from "../cluster/aws/access.ts";
 import { openAws, type AwsSide } from "../cluster/aws/side.ts";
 import { ConnectError, expandHome } from "../cluster/connect.ts";

@@ -2,7 +2,7 @@
 import { readdir, readFile } from "node:fs/promises";
 import path from "node:path";
 import type { Finding } from "../analysis/finding.ts";
-import type { CommandDocument, CommandResult } from "./document.ts";
+import type { CommandDocument, CommandResult } from "../analysis/documents/command.ts";
 import { sha256, writeWhole } from "./files.ts";
 
 export interface EvidenceBody {

@@ -1,7 +1,7 @@
 /** The last look before something that cannot be undone: the snapshot it depends on is there, whole, verified and fresh. */
 import { z } from "zod";
 import type { Finding } from "../analysis/finding.ts";
-import { checkSnapshot, type SnapshotFacts as FileFacts } from "../analysis/snapshot.ts";
+import { checkSnapshot, type SnapshotFacts as FileFacts } from "../analysis/etcd/snapshot.ts";
 import { Refusal, type Context } from "./context.ts";
 import { EtcdAccess, EtcdTool } from "./etcd.ts";
 import { sha256OfFile } from "./files.ts";

@@ -3,7 +3,7 @@ import type { V1Node } from "@kubernetes/client-node";
 import { refuse, type Finding } from "../analysis/finding.ts";
 import type { Api } from "../cluster/api.ts";
 import { sideBySide } from "../cluster/side-by-side.ts";
-import type { CommandDocument } from "./document.ts";
+import type { CommandDocument } from "../analysis/documents/command.ts";
 
 /** Hundreds of nodes may be bound. */
 const REQUESTS_AT_ONCE = 16;

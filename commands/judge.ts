@@ -4,7 +4,7 @@ import path from "node:path";
 import { parse as parseYaml } from "yaml";
 import { z } from "zod";
 import { CONDITIONS, judge, needsOf, type Requirement } from "../analysis/conditions/index.ts";
-import type { Artefact, World } from "../analysis/conditions/world.ts";
+import type { Artefact, World } from "../analysis/world.ts";
 import type { Finding } from "../analysis/finding.ts";
 import { readApiCallers } from "../cluster/api-callers.ts";
 import { readInventory } from "../cluster/inventory.ts";

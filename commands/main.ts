@@ -9,7 +9,7 @@ import { ConnectError, openCluster, unreachable } from "../cluster/connect.ts";
 import { parseStrict } from "../config/problems.ts";
 import { COMMANDS } from "./registry.ts";
 import { Interrupted, Refusal } from "./context.ts";
-import { DocumentSchema, type CommandDocument } from "./document.ts";
+import { DocumentSchema, type CommandDocument } from "../analysis/documents/command.ts";
 import { writeEvidence, type EvidenceBody } from "./evidence.ts";
 import { run } from "./run.ts";
 import { awayFor } from "./steady.ts";

@@ -1,6 +1,6 @@
 /** U6 to U8: the skew answers, the runbook and the rollout, written for this cluster. */
 import { z } from "zod";
-import { renderRunbook } from "../analysis/runbook.ts";
+import { renderRunbook } from "../analysis/artefacts/runbook.ts";
 import { readInventory } from "../cluster/inventory.ts";
 import { answerTemplate } from "../config/skew-template.ts";
 import { stringify as toYaml } from "yaml";

@@ -13,7 +13,7 @@ import {
   type Context,
   type Outcome,
 } from "./context.ts";
-import { INPUT_VARIABLE, type CommandDocument } from "./document.ts";
+import { INPUT_VARIABLE, type CommandDocument } from "../analysis/documents/command.ts";
 import { sha256, writeWhole } from "./files.ts";
 import { identityFindings } from "./identity.ts";
 import { patiently } from "./patience.ts";

@@ -5,7 +5,7 @@
 import { z } from "zod";
 import type { AwsFacts, DnsAnswer } from "../analysis/aws.ts";
 import { judge } from "../analysis/conditions/index.ts";
-import { NO_INVENTORY } from "../analysis/conditions/world.ts";
+import { NO_INVENTORY } from "../analysis/world.ts";
 import type { Finding } from "../analysis/finding.ts";
 import {
   answerLeadsTo,

@@ -6,7 +6,7 @@
 import { chmod, mkdtemp, rename, rm, stat, statfs } from "node:fs/promises";
 import path from "node:path";
 import { z } from "zod";
-import { etcdToolFindings } from "../analysis/etcd-tools.ts";
+import { etcdToolFindings } from "../analysis/etcd/tools.ts";
 import { describe } from "../analysis/finding.ts";
 import type { EtcdEndpointStatus } from "../cluster/etcd.ts";
 import { defineCommand, Refusal, type Context } from "./context.ts";

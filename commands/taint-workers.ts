@@ -5,7 +5,7 @@
 import type { V1Node } from "@kubernetes/client-node";
 import { z } from "zod";
 import type { AwsFacts } from "../analysis/aws.ts";
-import { placeText } from "../analysis/conditions/workers.ts";
+import { placeText } from "../analysis/conditions/vpc/selection.ts";
 import { describe, type Finding } from "../analysis/finding.ts";
 import type { Inventory, NodeFacts } from "../analysis/inventory.ts";
 import {

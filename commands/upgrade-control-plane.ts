@@ -6,10 +6,10 @@
 import type { V1Node } from "@kubernetes/client-node";
 import { z } from "zod";
 import { judge } from "../analysis/conditions/index.ts";
-import { etcdUpgradeFindings, skipsEtcd } from "../analysis/etcd-upgrade.ts";
+import { etcdUpgradeFindings, skipsEtcd } from "../analysis/etcd/upgrade.ts";
 import { blocks, describe, type Finding } from "../analysis/finding.ts";
 import type { Inventory } from "../analysis/inventory.ts";
-import { compareVersions } from "../analysis/versions.ts";
+import { compareVersions } from "../analysis/versions/versions.ts";
 import { setMark } from "../cluster/actions.ts";
 import { readInventory } from "../cluster/inventory.ts";
 import { readKubeadmConfig } from "../cluster/kubeadm.ts";

@@ -1,6 +1,6 @@
 /** The health of a kubeadm control plane between two of its machines. */
 import { judge } from "../analysis/conditions/index.ts";
-import { staticPods } from "../analysis/etcd-upgrade.ts";
+import { staticPods } from "../analysis/etcd/upgrade.ts";
 import { hold, type Finding } from "../analysis/finding.ts";
 import type { Inventory } from "../analysis/inventory.ts";
 import type { EtcdEndpointStatus } from "../cluster/etcd.ts";

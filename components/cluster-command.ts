@@ -1,6 +1,6 @@
 import { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
-import { INPUT_VARIABLE, type CommandDocument, type CommandResult } from "../commands/document.ts";
+import { INPUT_VARIABLE, type CommandDocument, type CommandResult } from "../analysis/documents/command.ts";
 
 export interface ClusterCommandArgs {
   /** Plain, so that preview, policies and people see what will run. */

@@ -1,6 +1,6 @@
 import * as kubernetes from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { RECORD, type StageRecord } from "../analysis/stage-record.ts";
+import { RECORD, type StageRecord } from "../analysis/documents/record.ts";
 
 export interface MigrationRecordArgs {
   readonly record: StageRecord;

@@ -1,6 +1,6 @@
 /** Groups of settings that more than one plan has. */
 import { z } from "zod";
-import { LONGEST_AGE_MINUTES } from "../analysis/snapshot.ts";
+import { LONGEST_AGE_MINUTES } from "../analysis/etcd/snapshot.ts";
 import { EtcdEndpoint, FilePath, PodRef, ruled, Seconds } from "./scalars.ts";
 
 export const count = (rule: string) =>

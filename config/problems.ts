@@ -1,8 +1,8 @@
 /** Turns what zod found into findings that carry config path, value, rule and repair, all at once. */
 import { z } from "zod";
 import type { Finding } from "../analysis/finding.ts";
-import { pathText, show, wrongType } from "../analysis/show.ts";
-import { nearest } from "../analysis/suggest.ts";
+import { pathText, show, wrongType } from "../analysis/support/show.ts";
+import { nearest } from "../analysis/support/suggest.ts";
 import type { RuleMeta } from "./scalars.ts";
 
 /** Every problem of `input` under `schema`, or its parsed value. `root` is the path prefix in messages. */

@@ -1,6 +1,6 @@
 /** Settings of the plan `server`. Rules that join several of them are in analysis/server/config-findings.ts. */
 import { z } from "zod";
-import { LONGEST_AGE_MINUTES } from "../analysis/snapshot.ts";
+import { LONGEST_AGE_MINUTES } from "../analysis/etcd/snapshot.ts";
 import { milliValue, wholeValue } from "../cluster/quantity.ts";
 import { Drain, Verify } from "./parts.ts";
 import { Day, FilePath, LabelKey, LabelValue, NodeName, PodRef, ruled, Seconds, webUrl } from "./scalars.ts";

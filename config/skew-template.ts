@@ -2,9 +2,9 @@
 import { readFileSync } from "node:fs";
 import { parse as parseYaml } from "yaml";
 import type { Finding } from "../analysis/finding.ts";
-import { fillSkewTemplate, type SkewDocument } from "../analysis/skew-template.ts";
-import { SKEW_ANSWER_KEYS } from "../analysis/skew.ts";
-import { formatMinor, minorOf } from "../analysis/versions.ts";
+import { fillSkewTemplate, type SkewDocument } from "../analysis/artefacts/skew-template.ts";
+import { SKEW_ANSWER_KEYS } from "../analysis/versions/skew.ts";
+import { formatMinor, minorOf } from "../analysis/versions/versions.ts";
 import { expandHome } from "../cluster/connect.ts";
 
 export type TemplateResult =

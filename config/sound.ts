@@ -1,6 +1,6 @@
 /** Rules that join several settings, for a config of which a part is missing or malformed: the rest is judged all the same. */
 import type { z } from "zod";
-import { Broken } from "../analysis/each-sound.ts";
+import { Broken } from "../analysis/support/each-sound.ts";
 import type { Finding } from "../analysis/finding.ts";
 
 /**

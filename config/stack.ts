@@ -1,7 +1,7 @@
 /** The whole config of a stack: which plan, which stage, which cluster, and the plan's own settings. */
 import { z } from "zod";
 import { blocks, type Finding } from "../analysis/finding.ts";
-import { show } from "../analysis/show.ts";
+import { show } from "../analysis/support/show.ts";
 import { SERVER_RULES } from "../analysis/server/config-findings.ts";
 import { vpcConfigRules } from "../analysis/vpc/config-findings.ts";
 import { PolicySettings } from "./policies.ts";

@@ -1,8 +1,8 @@
 /** Declares the whole stack at its target stage: history, the stage that is entered or stood in, and the way back. */
 import * as kubernetes from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import type { World } from "../analysis/conditions/world.ts";
-import type { StageRecord } from "../analysis/stage-record.ts";
+import type { World } from "../analysis/world.ts";
+import type { StageRecord } from "../analysis/documents/record.ts";
 import type { ClusterCommand } from "../components/cluster-command.ts";
 import type { StackConfig } from "../config/stack.ts";
 import type { CarriedFacts } from "./facts.ts";

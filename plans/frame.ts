@@ -6,9 +6,9 @@
 import type * as kubernetes from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { needsOf, type Requirement } from "../analysis/conditions/index.ts";
-import type { Need, World } from "../analysis/conditions/world.ts";
-import type { StageRecord } from "../analysis/stage-record.ts";
-import type { CommandDocument } from "../commands/document.ts";
+import type { Need, World } from "../analysis/world.ts";
+import type { StageRecord } from "../analysis/documents/record.ts";
+import type { CommandDocument } from "../analysis/documents/command.ts";
 import type { SteadySpec } from "../commands/steady.ts";
 import { ClusterCommand } from "../components/cluster-command.ts";
 import { MigrationRecord } from "../components/migration-record.ts";

@@ -4,10 +4,10 @@
  */
 import { text } from "node:stream/consumers";
 import { guarded } from "../analysis/conditions/unread.ts";
-import type { World } from "../analysis/conditions/world.ts";
+import type { World } from "../analysis/world.ts";
 import { blocks, type Finding } from "../analysis/finding.ts";
 import { attempt } from "../analysis/gaps.ts";
-import { nearest } from "../analysis/suggest.ts";
+import { nearest } from "../analysis/support/suggest.ts";
 import type { StackConfig } from "../config/stack.ts";
 import { factsOf } from "./facts.ts";
 import { planOf } from "./registry.ts";

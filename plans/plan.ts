@@ -1,7 +1,7 @@
 /** What a plan gives to the frame that all plans share. */
 import type * as kubernetes from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import type { World } from "../analysis/conditions/world.ts";
+import type { World } from "../analysis/world.ts";
 import type { Requirement } from "../analysis/conditions/index.ts";
 import type { Finding } from "../analysis/finding.ts";
 import type { OutsideAccess } from "../cluster/outside.ts";

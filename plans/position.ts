@@ -1,6 +1,6 @@
 /** The record of the stage last begun: whose it is, and what it says next. Pure. */
 import type { Finding } from "../analysis/finding.ts";
-import type { StageRecord } from "../analysis/stage-record.ts";
+import type { StageRecord } from "../analysis/documents/record.ts";
 import type { CarriedFacts } from "./facts.ts";
 import type { Position } from "./stage.ts";
 import type { Transition } from "./transition.ts";

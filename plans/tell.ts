@@ -3,7 +3,7 @@ import { judge, type Requirement } from "../analysis/conditions/index.ts";
 import { guarded } from "../analysis/conditions/unread.ts";
 import type { Finding } from "../analysis/finding.ts";
 import { attempt } from "../analysis/gaps.ts";
-import type { World } from "../analysis/conditions/world.ts";
+import type { World } from "../analysis/world.ts";
 import type { Plan } from "./plan.ts";
 import type { Stage } from "./stage.ts";
 import type { Transition } from "./transition.ts";

@@ -7,7 +7,7 @@
  * So the outputs also say which attempt they are of, and the record which stages it undoes.
  */
 import type { Finding } from "../analysis/finding.ts";
-import { nearest } from "../analysis/suggest.ts";
+import { nearest } from "../analysis/support/suggest.ts";
 import type { Position, Stage } from "./stage.ts";
 
 export interface Transition {

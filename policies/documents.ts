@@ -1,6 +1,6 @@
 /** The commands of this project in a stack, by the document on their standard input. */
 import { z } from "zod";
-import { DocumentSchema } from "../commands/document.ts";
+import { DocumentSchema } from "../analysis/documents/command.ts";
 import { traitsOf } from "../commands/traits.ts";
 import { keysOf, read, readText } from "./reading.ts";
 import type { Undecided } from "./rule.ts";

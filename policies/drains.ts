@@ -1,7 +1,7 @@
 /** Matches a command that empties nodes with the gate conditions that judge the same nodes. */
 import { z } from "zod";
-import { Apart, Selected } from "../analysis/conditions/workers.ts";
-import { groupsOf, MemberGroups } from "../analysis/members/machines.ts";
+import { Apart, Selected } from "../analysis/conditions/vpc/selection.ts";
+import { groupsOf, MemberGroups } from "../analysis/etcd/machines.ts";
 import { carries } from "../analysis/vpc/select.ts";
 import type { CommandTraits } from "../commands/traits.ts";
 import { nodesOf, type Demanded, type DocumentedCommand } from "./documents.ts";

@@ -1,6 +1,6 @@
 /** Resources as the engine shows them to a policy, in the form that `analysis/planned/` judges previews in. */
 import { UNKNOWN, Planned } from "../analysis/planned/resources.ts";
-import type { PlannedResource } from "../analysis/conditions/world.ts";
+import type { PlannedResource } from "../analysis/world.ts";
 import { blocks, type Finding } from "../analysis/finding.ts";
 import { keysOf, read } from "./reading.ts";
 import { violation, type Violation } from "./rule.ts";

@@ -1,6 +1,6 @@
 /** What a check is: a judgement on one kind of question, and what it has to know for that. */
 import type { Finding } from "../finding.ts";
-import type { World } from "../conditions/world.ts";
+import type { World } from "../world.ts";
 import { ALL_OBJECTS, missingParts, type Part } from "./parts.ts";
 import type { Action, Asking, Question } from "./question.ts";
 

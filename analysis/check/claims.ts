@@ -1,8 +1,8 @@
 /** What becomes of the data when a PersistentVolumeClaim goes, and whether a new one finds it again. */
-import type { World } from "../conditions/world.ts";
+import type { World } from "../world.ts";
 import { refuse, warn, type Finding } from "../finding.ts";
 import type { Inventory, VolumeFacts } from "../inventory.ts";
-import { didYouMean } from "../suggest.ts";
+import { didYouMean } from "../support/suggest.ts";
 import { check, type Check, type Half } from "./check.ts";
 
 const keyOf = ({ namespace, name }: { readonly namespace: string; readonly name: string }): string =>

@@ -1,14 +1,14 @@
 /** What stands in the way of a drain, and what it leaves behind. */
-import { budgetFindings } from "../budget-findings.ts";
-import { comebackFindings } from "../comeback.ts";
+import { budgetFindings } from "../budgets/findings.ts";
+import { comebackFindings } from "../placement/comeback.ts";
 import { bucketsOn } from "../conditions/drains.ts";
-import { endFindings, silentNodeFindings } from "../drain-endings.ts";
-import { drainFindings } from "../drain-filters.ts";
+import { endFindings, silentNodeFindings } from "../drain/termination.ts";
+import { drainFindings } from "../drain/filters.ts";
 import type { Inventory, PodFacts } from "../inventory.ts";
-import { localTrafficFindings } from "../local-traffic.ts";
-import { roomFindings } from "../room.ts";
-import { serviceGapFindings } from "../service-gaps.ts";
-import { webhookFindings } from "../webhooks.ts";
+import { localTrafficFindings } from "../traffic/local-traffic.ts";
+import { roomFindings } from "../placement/findings.ts";
+import { serviceGapFindings } from "../traffic/service-gaps.ts";
+import { webhookFindings } from "../traffic/webhooks.ts";
 import { check, type Check } from "./check.ts";
 import { missingParts } from "./parts.ts";
 import { onlyKnown } from "./nodes.ts";

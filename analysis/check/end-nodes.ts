@@ -1,10 +1,10 @@
 /** What has to be gone from nodes before their instances end. */
 import { nodeEmpty } from "../conditions/drains.ts";
-import { endingTargetFindings } from "../ending-targets.ts";
+import { endingTargetFindings } from "../traffic/terminating-targets.ts";
 import { hold } from "../finding.ts";
 import { placesKnown } from "../vpc/select.ts";
-import { NOT_DECIDED } from "../conditions/world.ts";
-import { serviceEndFindings } from "../service-gaps.ts";
+import { NOT_DECIDED } from "../world.ts";
+import { serviceEndFindings } from "../traffic/service-gaps.ts";
 import { check, type Check } from "./check.ts";
 
 export const END_CHECKS: readonly Check[] = [

@@ -1,8 +1,8 @@
 /** What has to fit before clients find the API server under another address: its certificates, and the issuer of its tokens. */
-import { issuerFindings } from "../issuers.ts";
+import { issuerFindings } from "../server/issuer-findings.ts";
 import { refuse, warn, type Finding } from "../finding.ts";
-import type { ApiServerFacts } from "../conditions/world.ts";
-import { hostOf, sameHost } from "../hosts.ts";
+import type { ApiServerFacts } from "../world.ts";
+import { hostOf, sameHost } from "../support/hosts.ts";
 import { check, type Check } from "./check.ts";
 import { missingParts } from "./parts.ts";
 import type { Asking } from "./question.ts";

@@ -1,9 +1,9 @@
 /** What a step does to etcd's quorum, and whether there is a way back. */
 import { refuse, type Finding } from "../finding.ts";
-import type { EtcdMemberFacts, World } from "../conditions/world.ts";
-import { quorumFindings, type QuorumStep } from "../quorum.ts";
-import { etcdToolFindings } from "../etcd-tools.ts";
-import { checkSnapshot, LONGEST_AGE_MINUTES } from "../snapshot.ts";
+import type { EtcdMemberFacts, World } from "../world.ts";
+import { quorumFindings, type QuorumStep } from "../etcd/quorum.ts";
+import { etcdToolFindings } from "../etcd/tools.ts";
+import { checkSnapshot, LONGEST_AGE_MINUTES } from "../etcd/snapshot.ts";
 import { check, type Check, type Outcome } from "./check.ts";
 import type { Asking } from "./question.ts";
 

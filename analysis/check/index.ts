@@ -1,5 +1,5 @@
 /** Asks every check that has something to say on a step, before the step. */
-import type { World } from "../conditions/world.ts";
+import type { World } from "../world.ts";
 import type { Finding } from "../finding.ts";
 import type { Check } from "./check.ts";
 import { DRAIN_CHECKS } from "./drain.ts";

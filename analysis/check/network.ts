@@ -1,6 +1,6 @@
 /** Whether two VPCs can be connected: by the ranges that the config tells, and by those that the VPCs really have. */
 import type { AwsFacts } from "../aws.ts";
-import { encapsulationFindings } from "../encapsulation.ts";
+import { encapsulationFindings } from "../traffic/encapsulation.ts";
 import { refuse, type Finding } from "../finding.ts";
 import { rangeFindings } from "../vpc/range-findings.ts";
 import { sameRange } from "../vpc/ranges.ts";

@@ -1,7 +1,7 @@
 /** The parts of a {@link World}, each with the command whose output has it, so that "not decided" tells the repair. */
 import type { AwsFacts } from "../aws.ts";
 import type { Inventory } from "../inventory.ts";
-import type { ApiServerFacts, World } from "../conditions/world.ts";
+import type { ApiServerFacts, World } from "../world.ts";
 
 type Read = (world: World) => boolean;
 

@@ -1,14 +1,14 @@
 /** Whether a version can follow: for the control plane, for nodes of new pools, and for what selects by labels that go. */
 import { apiserversOf } from "../conditions/versions.ts";
-import { componentFindings } from "../components.ts";
-import type { World } from "../conditions/world.ts";
-import { etcdUpgradeFindings } from "../etcd-upgrade.ts";
+import { componentFindings } from "../versions/components.ts";
+import type { World } from "../world.ts";
+import { etcdUpgradeFindings } from "../etcd/upgrade.ts";
 import { refuse, type Finding } from "../finding.ts";
-import { removedApiFindings } from "../removed-apis.ts";
-import { removedLabelFindings } from "../removed-labels.ts";
-import { checkNodePools } from "../skew.ts";
-import { checkUpgradePath } from "../upgrade-path.ts";
-import { readVersion, versionFromConfig } from "../versions.ts";
+import { removedApiFindings } from "../versions/removed-apis.ts";
+import { removedLabelFindings } from "../versions/removed-labels.ts";
+import { checkNodePools } from "../versions/skew.ts";
+import { checkUpgradePath } from "../versions/upgrade-path.ts";
+import { readVersion, versionFromConfig } from "../versions/versions.ts";
 import { check, type Check } from "./check.ts";
 import type { Asking } from "./question.ts";
 

@@ -1,4 +1,4 @@
-/** Each artefact is there and right: the checks of analysis/artefacts.ts, with what the live cluster says. */
+/** Each artefact is there and right: the checks of analysis/artefacts/artefacts.ts, with what the live cluster says. */
 import { z } from "zod";
 import {
   checkAfterDrainFile,
@@ -8,11 +8,11 @@ import {
   checkRolloutFile,
   checkUncordonFile,
   checkVersionsFile,
-} from "../artefacts.ts";
+} from "../artefacts/artefacts.ts";
 import type { Finding } from "../finding.ts";
-import { checkRunbook } from "../runbook-check.ts";
-import { checkSkewDocument } from "../skew-template.ts";
-import { condition, NOT_DECIDED, type Artefact } from "./world.ts";
+import { checkRunbook } from "../artefacts/runbook-check.ts";
+import { checkSkewDocument } from "../artefacts/skew-template.ts";
+import { condition, NOT_DECIDED, type Artefact } from "../world.ts";
 
 /** What one artefact has to fit. */
 export const Expectation = z.discriminatedUnion("name", [

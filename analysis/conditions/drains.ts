@@ -1,12 +1,12 @@
 /** Conditions on what a drain of certain nodes would do, or has done. */
 import { z } from "zod";
-import { budgetFindings } from "../budget-findings.ts";
-import { comebackFindings } from "../comeback.ts";
-import { classifyPods, drainFindings, podKey, type DrainBuckets } from "../drain-filters.ts";
+import { budgetFindings } from "../budgets/findings.ts";
+import { comebackFindings } from "../placement/comeback.ts";
+import { classifyPods, drainFindings, podKey, type DrainBuckets } from "../drain/filters.ts";
 import type { Finding } from "../finding.ts";
 import type { Inventory, PodFacts } from "../inventory.ts";
-import { webhookFindings } from "../webhooks.ts";
-import { condition } from "./world.ts";
+import { webhookFindings } from "../traffic/webhooks.ts";
+import { condition } from "../world.ts";
 
 const Drained = z.strictObject({ nodes: z.array(z.string()), acknowledge: z.array(z.string()) });
 

@@ -12,8 +12,8 @@ import { etcdHealthy } from "./etcd.ts";
 import { etcdMembers, memberDrainable, memberMovable, membersIn, memberVolume } from "./members.ts";
 import { cordoned, kubeletVersion, nodesExist, nodesLabelled, nodesReady, onlyCordoned } from "./nodes.ts";
 import { controlPlaneVersion, nodesAsReviewed, skewSupported, upgradePath } from "./versions.ts";
-import { recordsPointTo } from "./vpc-dns.ts";
-import { awsGone, groupNodesReady, groupsEmpty, groupsQuiet, warmPoolsNone } from "./vpc-groups.ts";
+import { recordsPointTo } from "./vpc/dns.ts";
+import { awsGone, groupNodesReady, groupsEmpty, groupsQuiet, warmPoolsNone } from "./vpc/groups.ts";
 import {
   calledBy,
   certificateNames,
@@ -26,8 +26,8 @@ import {
   namesLeadTo,
   talosVersion,
   tokensRenewed,
-} from "./server.ts";
-import { oldAddressUnused, tokensShortLived } from "./server-pods.ts";
+} from "./server/machines.ts";
+import { oldAddressUnused, tokensShortLived } from "./server/pods.ts";
 import {
   applicationsPinned,
   claimsFree,
@@ -41,14 +41,14 @@ import {
   volumesFit,
   volumesListed,
   volumesRetained,
-} from "./server-volumes.ts";
+} from "./server/volumes.ts";
 import { guarded } from "./unread.ts";
-import { namesGone, vpcEmpty } from "./vpc-leftovers.ts";
-import { peeringActive, vpcAvailable } from "./vpc-network.ts";
-import { foreignTargetsNone } from "./vpc-foreign-targets.ts";
-import { processesActive } from "./vpc-processes.ts";
-import { securityGroupFree, securityGroupThere } from "./vpc-security-groups.ts";
-import { serviceBalancersMoved, serviceBalancersPinned } from "./vpc-service-balancers.ts";
+import { namesGone, vpcEmpty } from "./vpc/leftovers.ts";
+import { peeringActive, vpcAvailable } from "./vpc/network.ts";
+import { foreignTargetsNone } from "./vpc/foreign-targets.ts";
+import { processesActive } from "./vpc/processes.ts";
+import { securityGroupFree, securityGroupThere } from "./vpc/security-groups.ts";
+import { serviceBalancersMoved, serviceBalancersPinned } from "./vpc/service-balancers.ts";
 import {
   balancerIdle,
   servicePresent,
@@ -56,7 +56,7 @@ import {
   targetsLocal,
   targetsNone,
   trafficPolicy,
-} from "./vpc-traffic.ts";
+} from "./vpc/traffic.ts";
 import {
   attachmentsGone,
   capacityFits,
@@ -65,9 +65,9 @@ import {
   volumeZones,
   workersDrainable,
   workersEmpty,
-} from "./vpc-workers.ts";
+} from "./vpc/workers.ts";
 import { budgetPresent, budgetsHealthy, namespaceOwn, workloadReady, workloadsReady } from "./workloads.ts";
-import { NOT_DECIDED, type Condition, type Need, type World } from "./world.ts";
+import { NOT_DECIDED, type Condition, type Need, type World } from "../world.ts";
 
 export const CONDITIONS = {
   "api-clients": apiClients,

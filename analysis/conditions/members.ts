@@ -2,13 +2,13 @@
 import { z } from "zod";
 import type { AwsFacts, EbsVolumeFacts, InstanceFacts } from "../aws.ts";
 import { refuse, warn, type Finding } from "../finding.ts";
-import { memberFindings } from "../members/health.ts";
-import { mixedVersionFindings } from "../members/versions.ts";
-import { quorumFindings } from "../quorum.ts";
+import { memberFindings } from "../etcd/health.ts";
+import { mixedVersionFindings } from "../etcd/versions.ts";
+import { quorumFindings } from "../etcd/quorum.ts";
 import { instanceIdOf, placesKnown, vpcsNamed } from "../vpc/select.ts";
 import { drainAllowed } from "./drains.ts";
-import { vpcFindings } from "./workers.ts";
-import { condition, NOT_DECIDED } from "./world.ts";
+import { vpcFindings } from "./vpc/selection.ts";
+import { condition, NOT_DECIDED } from "../world.ts";
 
 const Voters = z.number().int().min(1);
 

@@ -2,9 +2,9 @@
 import { z } from "zod";
 import type { Finding } from "../finding.ts";
 import type { NodeFacts } from "../inventory.ts";
-import { nearest } from "../suggest.ts";
-import { compareVersions, readVersion } from "../versions.ts";
-import { condition, quoteList } from "./world.ts";
+import { nearest } from "../support/suggest.ts";
+import { compareVersions, readVersion } from "../versions/versions.ts";
+import { condition, quoteList } from "../world.ts";
 
 const Nodes = z.strictObject({ nodes: z.array(z.string()) });
 

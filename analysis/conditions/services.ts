@@ -1,8 +1,8 @@
 /** What conditions on a Service and its pods share. */
 import type { Finding } from "../finding.ts";
 import type { Inventory, PodFacts, ServiceFacts } from "../inventory.ts";
-import { nearest } from "../suggest.ts";
-import { NOT_DECIDED } from "./world.ts";
+import { nearest } from "../support/suggest.ts";
+import { NOT_DECIDED } from "../world.ts";
 
 /** Judges a Service that is there; its absence is a finding of its own. */
 export function onService(

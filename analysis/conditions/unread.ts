@@ -2,7 +2,7 @@
 import type { AwsFacts } from "../aws.ts";
 import { withGaps } from "../gaps.ts";
 import type { Inventory } from "../inventory.ts";
-import type { World } from "./world.ts";
+import type { World } from "../world.ts";
 
 type Texts<Whole> = Readonly<Record<keyof Omit<Whole, "unread">, string>>;
 

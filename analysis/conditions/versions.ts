@@ -1,12 +1,12 @@
 /** Conditions on versions. */
 import { z } from "zod";
-import { etcdUpgradeFindings } from "../etcd-upgrade.ts";
+import { etcdUpgradeFindings } from "../etcd/upgrade.ts";
 import type { Finding } from "../finding.ts";
 import type { Inventory } from "../inventory.ts";
-import { checkComponents } from "../skew.ts";
-import { checkUpgradePath } from "../upgrade-path.ts";
-import { atLeast, compareVersions, readVersion } from "../versions.ts";
-import { condition, NOT_DECIDED } from "./world.ts";
+import { checkComponents } from "../versions/skew.ts";
+import { checkUpgradePath } from "../versions/upgrade-path.ts";
+import { atLeast, compareVersions, readVersion } from "../versions/versions.ts";
+import { condition, NOT_DECIDED } from "../world.ts";
 
 /** The target is one step away, no kubelet would fall out of its window, and etcd can follow. */
 export const upgradePath = condition(

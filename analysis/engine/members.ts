@@ -4,7 +4,7 @@
  */
 import { z } from "zod";
 import { refuse, type Finding } from "../finding.ts";
-import { groupsOf, MemberGroups } from "../members/machines.ts";
+import { groupsOf, MemberGroups } from "../etcd/machines.ts";
 import type { EngineStep } from "./steps.ts";
 
 /** Of the component that a member is. */

@@ -4,7 +4,7 @@
  */
 import type { GroupFacts } from "../aws.ts";
 import { refuse, warn, type Finding } from "../finding.ts";
-import { RECORD, StageRecord } from "../stage-record.ts";
+import { RECORD, StageRecord } from "../documents/record.ts";
 import { stageDeletes } from "../stage-traits.ts";
 import { lossOf } from "./losses.ts";
 import { isMemberGroup, memberFindings } from "./members.ts";

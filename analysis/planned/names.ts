@@ -1,6 +1,6 @@
 /** Names in AWS of what a preview shows: given in full, by a prefix, or left to Pulumi. */
 import type { AwsFacts } from "../aws.ts";
-import type { PlannedResource } from "../conditions/world.ts";
+import type { PlannedResource } from "../world.ts";
 import { refuse, type Finding } from "../finding.ts";
 import {
   autoNameFindings,

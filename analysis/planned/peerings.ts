@@ -1,6 +1,6 @@
 /** Peerings of a preview: who accepts them, and whether what needs them active waits for that. */
 import type { AwsFacts } from "../aws.ts";
-import type { PlannedResource } from "../conditions/world.ts";
+import type { PlannedResource } from "../world.ts";
 import { hold, refuse, type Finding } from "../finding.ts";
 import { peeringFindings, type PlannedPeering } from "../vpc/network.ts";
 import { peeredRangeFindings } from "./ranges.ts";

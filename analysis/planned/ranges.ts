@@ -1,6 +1,6 @@
 /** Address ranges of VPCs in a preview, and whether a peering can join them. */
 import type { AwsFacts } from "../aws.ts";
-import type { PlannedResource } from "../conditions/world.ts";
+import type { PlannedResource } from "../world.ts";
 import { refuse, type Finding } from "../finding.ts";
 import { overlaps, parseRange } from "../vpc/ranges.ts";
 import { textOf, type Planned } from "./resources.ts";

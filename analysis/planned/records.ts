@@ -1,6 +1,6 @@
 /** Records of a preview: what Route 53 refuses, and what resolvers go on with. */
 import type { AwsFacts, RecordFacts } from "../aws.ts";
-import type { PlannedResource } from "../conditions/world.ts";
+import type { PlannedResource } from "../world.ts";
 import { refuse, warn, type Finding } from "../finding.ts";
 import { recordFindings, type PlannedRecord } from "../vpc/network.ts";
 import type { Judged } from "./peerings.ts";

@@ -1,6 +1,6 @@
 /** Rules of a preview that name a security group where AWS does not find it. */
 import type { AwsFacts } from "../aws.ts";
-import type { PlannedResource } from "../conditions/world.ts";
+import type { PlannedResource } from "../world.ts";
 import type { Finding } from "../finding.ts";
 import { groupReferenceFindings } from "../vpc/network.ts";
 import { ACCEPTER, admitsGroup, inactive, PEERING, RULES, SECURITY_GROUP } from "./peerings.ts";

@@ -1,5 +1,5 @@
 /** Resources of a preview, by what they are and by what they wait for. */
-import type { PlannedResource } from "../conditions/world.ts";
+import type { PlannedResource } from "../world.ts";
 
 /** What the engine writes for a value that only the update will know (pulumi, pkg/resource/stack, `computedValuePlaceholder`). */
 export const UNKNOWN = "04da6b54-80e4-46f7-96ec-b56ff0331ba9";

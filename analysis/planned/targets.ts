@@ -1,6 +1,6 @@
 /** Targets of a preview: registered one by one, or by their Auto Scaling group. */
 import type { AwsFacts } from "../aws.ts";
-import type { PlannedResource } from "../conditions/world.ts";
+import type { PlannedResource } from "../world.ts";
 import type { Finding } from "../finding.ts";
 import { attachedGroupFindings, targetFindings, type PlannedTarget } from "../vpc/network.ts";
 import type { Judged } from "./peerings.ts";

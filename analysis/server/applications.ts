@@ -1,6 +1,6 @@
 /** Applications as the config names them: `namespace/Kind/name` of the workload that makes the pods. */
 import type { PodFacts } from "../inventory.ts";
-import type { Owners } from "../owners.ts";
+import type { Owners } from "../workloads/owners.ts";
 
 /** Null for a pod that nobody owns. */
 export function applicationOf(pod: PodFacts, owners: Owners): string | null {

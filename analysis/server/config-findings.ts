@@ -1,7 +1,7 @@
 /** Rules that join several settings of plan `server`. Each finding names the setting by its path in the stack's config. */
-import { eachSound } from "../each-sound.ts";
+import { eachSound } from "../support/each-sound.ts";
 import { refuse, warn, type Finding } from "../finding.ts";
-import { atLeast } from "../versions.ts";
+import { atLeast } from "../versions/versions.ts";
 
 interface Machine {
   readonly node: string;

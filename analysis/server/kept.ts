@@ -1,6 +1,6 @@
 /** The list of what the old machines still have. */
 import type { VolumeFacts } from "../inventory.ts";
-import { matchesTerms, type Place } from "../node-affinity.ts";
+import { matchesTerms, type Place } from "../workloads/node-affinity.ts";
 import { claimOf } from "./volumes.ts";
 
 export interface Kept {

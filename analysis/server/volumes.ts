@@ -1,7 +1,7 @@
 /** Volumes that are on the disks of single machines, and what happens to them when an application, or its machine, goes. */
 import { refuse, type Finding } from "../finding.ts";
 import type { Inventory, PodFacts, VolumeFacts } from "../inventory.ts";
-import { matchesTerms } from "../node-affinity.ts";
+import { matchesTerms } from "../workloads/node-affinity.ts";
 import { gibibytes } from "./capacity.ts";
 import type { MountFacts } from "./facts.ts";
 

@@ -1,7 +1,7 @@
 /** The control plane's own move in a config of plan `vpc`: its members, its names in AWS, the API's name. */
-import { eachSound } from "../each-sound.ts";
+import { eachSound } from "../support/each-sound.ts";
 import { refuse, type Finding } from "../finding.ts";
-import { isAddress } from "../members/urls.ts";
+import { isAddress } from "../etcd/urls.ts";
 import { plannedGroups } from "./groups.ts";
 import {
   duplicateNameFindings,

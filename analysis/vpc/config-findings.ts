@@ -3,7 +3,7 @@
  * anything is asked or made. Each finding names the setting by its path in the stack's config.
  */
 
-import { eachSound } from "../each-sound.ts";
+import { eachSound } from "../support/each-sound.ts";
 import { refuse, warn, type Finding } from "../finding.ts";
 import { CONTROL_PLANE_RULES } from "./config-control-plane.ts";
 import { NAME_RULES } from "./config-names.ts";

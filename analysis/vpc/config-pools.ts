@@ -1,6 +1,6 @@
 /** Worker pools of plan `vpc`, held against each other and against the places they are to be in. */
 
-import { eachSound } from "../each-sound.ts";
+import { eachSound } from "../support/each-sound.ts";
 import { refuse, warn, type Finding } from "../finding.ts";
 import { fleetsOf, placeOf, plannedGroups } from "./groups.ts";
 import { isRefusedByKubelet, KUBELET_DOMAINS, KUBELET_RULE } from "./kubelet-labels.ts";

@@ -4,7 +4,7 @@
  * enough, make a peering impossible).
  */
 
-import { eachSound } from "../each-sound.ts";
+import { eachSound } from "../support/each-sound.ts";
 import { refuse, warn, type Finding } from "../finding.ts";
 import { contains, overlaps, parseRange, type Range } from "./ranges.ts";
 import type { RangeSettings } from "./settings.ts";

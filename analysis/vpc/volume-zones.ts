@@ -3,11 +3,11 @@
  * the zone is there, it goes along. Judged on the planned pools, before they stand.
  */
 
-import { podKey } from "../drain-filters.ts";
+import { podKey } from "../drain/filters.ts";
 import { refuse, type Finding } from "../finding.ts";
 import type { Inventory, NodeTerm, PodFacts, Taint, VolumeFacts } from "../inventory.ts";
-import { isZoneKey, matchesTerms, termsText, ZONE_LABEL } from "../node-affinity.ts";
-import { untolerated, VolumeIndex } from "../obstacles.ts";
+import { isZoneKey, matchesTerms, termsText, ZONE_LABEL } from "../workloads/node-affinity.ts";
+import { untolerated, VolumeIndex } from "../placement/obstacles.ts";
 
 export interface PlannedPool {
   readonly name: string;

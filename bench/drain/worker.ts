@@ -4,7 +4,7 @@ import path from "node:path";
 import { text as readText } from "node:stream/consumers";
 import { openCluster } from "../../cluster/connect.ts";
 import type { Context } from "../../commands/context.ts";
-import type { CommandDocument } from "../../commands/document.ts";
+import type { CommandDocument } from "../../analysis/documents/command.ts";
 import { drainNodes, type DrainSpec } from "../../commands/drain/index.ts";
 import { stopSignal } from "../../commands/stop.ts";
 

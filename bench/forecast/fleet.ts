@@ -1,5 +1,5 @@
 /** A cluster on paper: nodes, Deployments of 20 dealt out over them, and a budget for each. */
-import { desiredHealthy } from "../../analysis/budgets.ts";
+import { desiredHealthy } from "../../analysis/budgets/budgets.ts";
 import type { BudgetFacts, Inventory, NodeFacts, PodFacts, WorkloadFacts } from "../../analysis/inventory.ts";
 import { MAX_UNAVAILABLE, REPLICAS } from "../shape.ts";
 

@@ -1,5 +1,5 @@
 /** Forecasts one drain in a process of its own, so that its peak memory is of nothing else. Argument: the job as JSON. */
-import { forecastDrain } from "../../analysis/drain-forecast.ts";
+import { forecastDrain } from "../../analysis/drain/forecast.ts";
 import { fleet } from "./fleet.ts";
 
 export interface ForecastJob {

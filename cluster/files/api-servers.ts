@@ -2,7 +2,7 @@
 import { X509Certificate } from "node:crypto";
 import { isIP } from "node:net";
 import { z } from "zod";
-import type { ApiServerFacts } from "../../analysis/conditions/world.ts";
+import type { ApiServerFacts } from "../../analysis/world.ts";
 import { fileProblem } from "./check.ts";
 import type { GivenFile, Located, Place } from "./place.ts";
 

@@ -1,6 +1,6 @@
 /** Holds a value from a file against what is read of it, and says of each thing that is wrong where it is. */
 import type { z } from "zod";
-import { pathText, show, wrongType } from "../../analysis/show.ts";
+import { pathText, show, wrongType } from "../../analysis/support/show.ts";
 import { inside, type Located, type Place } from "./place.ts";
 
 export type Json = Readonly<Record<string, unknown>>;

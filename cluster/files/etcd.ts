@@ -1,6 +1,6 @@
 /** etcd's members from what etcdctl printed: the list, joined with what each endpoint says of itself. */
-import type { EtcdMemberFacts } from "../../analysis/conditions/world.ts";
-import type { Member } from "../../analysis/quorum.ts";
+import type { EtcdMemberFacts } from "../../analysis/world.ts";
+import type { Member } from "../../analysis/etcd/quorum.ts";
 import {
   EndpointHealths,
   EndpointStatuses,

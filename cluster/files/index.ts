@@ -3,9 +3,9 @@
  * as the program does. Text in, facts out: what is read from disk, and the time, are the caller's.
  */
 import path from "node:path";
-import type { World } from "../../analysis/conditions/world.ts";
-import type { SnapshotFacts } from "../../analysis/snapshot.ts";
-import { readVersion } from "../../analysis/versions.ts";
+import type { World } from "../../analysis/world.ts";
+import type { SnapshotFacts } from "../../analysis/etcd/snapshot.ts";
+import { readVersion } from "../../analysis/versions/versions.ts";
 import { apiServers, certificateIn, isCertificate, type Certificate } from "./api-servers.ts";
 import { AwsFiles } from "./aws.ts";
 import { fileProblem, isObject } from "./check.ts";

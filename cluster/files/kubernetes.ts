@@ -1,10 +1,10 @@
 /** Kubernetes objects from files: output of `kubectl get`, of the raw API, and manifests. */
 import type { V1EndpointSlice, V1Pod } from "@kubernetes/client-node";
 import type { z } from "zod";
-import { withBudgetStatus } from "../../analysis/budget-status.ts";
-import { expectedEndpoints } from "../../analysis/endpoints.ts";
+import { withBudgetStatus } from "../../analysis/budgets/status.ts";
+import { expectedEndpoints } from "../../analysis/workloads/endpoints.ts";
 import type { Inventory, PodFacts, ServiceFacts } from "../../analysis/inventory.ts";
-import { show, wrongType } from "../../analysis/show.ts";
+import { show, wrongType } from "../../analysis/support/show.ts";
 import {
   budgetFacts,
   clusterFacts,

@@ -1,6 +1,6 @@
 /** What a stack is about to do, from `pulumi preview --json`; and its config file, as the engine hands it to the program. */
 import { z } from "zod";
-import type { World } from "../../analysis/conditions/world.ts";
+import type { World } from "../../analysis/world.ts";
 import { Exported, nameOf, stateOf, type StackState } from "../../analysis/recovery/state.ts";
 import { checked, fileProblem, isObject, type Source } from "./check.ts";
 import type { Document } from "./documents.ts";

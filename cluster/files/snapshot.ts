@@ -1,6 +1,6 @@
 /** An etcd snapshot by the evidence of the command that took and verified it. */
 import { z } from "zod";
-import type { SnapshotFacts } from "../../analysis/snapshot.ts";
+import type { SnapshotFacts } from "../../analysis/etcd/snapshot.ts";
 import type { Document } from "./documents.ts";
 
 const Evidence = z.object({

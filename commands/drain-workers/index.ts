@@ -3,7 +3,7 @@
  * instance behind each that is empty. Nodes that join meanwhile are drained as well.
  */
 import { z } from "zod";
-import { Apart, placeText } from "../../analysis/conditions/workers.ts";
+import { Apart, placeText } from "../../analysis/conditions/vpc/selection.ts";
 import { AwsAccess } from "../../cluster/aws/access.ts";
 import type { AwsSide } from "../../cluster/aws/side.ts";
 import { withAws } from "../aws-commands.ts";

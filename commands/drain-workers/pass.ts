@@ -1,5 +1,5 @@
 /** One drain of many nodes, and beside it the ends of their instances. */
-import { drainOrder } from "../../analysis/drain-order.ts";
+import { drainOrder } from "../../analysis/drain/order.ts";
 import type { AwsSide } from "../../cluster/aws/side.ts";
 import type { Context } from "../context.ts";
 import type { DrainHooks } from "../drain/engine.ts";

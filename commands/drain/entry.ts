@@ -1,6 +1,6 @@
 /** What the journal of a drain says of a pod. */
 import type { BudgetFacts, PodFacts } from "../../analysis/inventory.ts";
-import type { Relation } from "../../analysis/unprotected.ts";
+import type { Relation } from "../../analysis/budgets/unprotected.ts";
 import type { Entry } from "./journal.ts";
 import type { DrainView } from "./view.ts";
 

@@ -1,7 +1,7 @@
 /** U4 and every drain of a rollout: one function, used by the drain command and by the upgrade of nodes. */
 import { z } from "zod";
-import { compareDrain, type DrainComparison } from "../../analysis/drain-comparison.ts";
-import { forecastDrain } from "../../analysis/drain-forecast.ts";
+import { compareDrain, type DrainComparison } from "../../analysis/drain/comparison.ts";
+import { forecastDrain } from "../../analysis/drain/forecast.ts";
 import type { Inventory } from "../../analysis/inventory.ts";
 import { readInventory } from "../../cluster/inventory.ts";
 import { printTable } from "../../cluster/tables.ts";

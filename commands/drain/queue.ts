@@ -2,7 +2,7 @@
  * Pods that wait for their eviction, by the budgets on them: with thousands of pods only the budgets that have room are
  * looked at. Within a budget the pods of earlier nodes come first, so that nodes get empty one after the other.
  */
-import { movesWhenAsked } from "../../analysis/budget-operators.ts";
+import { movesWhenAsked } from "../../analysis/budgets/operators.ts";
 import type { PodFacts } from "../../analysis/inventory.ts";
 import type { DrainView } from "./view.ts";
 

@@ -1,6 +1,6 @@
 /** Pods of workloads without a budget, kept event by event: how many may go before their substitutes are Ready. */
 import type { PodFacts } from "../../analysis/inventory.ts";
-import { staying, type Makers, type Relation } from "../../analysis/unprotected.ts";
+import { staying, type Makers, type Relation } from "../../analysis/budgets/unprotected.ts";
 import type { Change } from "../../cluster/live.ts";
 
 interface Family {

@@ -1,5 +1,5 @@
 /** The output of a drain, in the words of `kubectl drain`, from its journal: whole also when several runs made it. */
-import { podKey } from "../../analysis/drain-filters.ts";
+import { podKey } from "../../analysis/drain/filters.ts";
 import type { Entry, Journal } from "./journal.ts";
 import type { DrainView } from "./view.ts";
 

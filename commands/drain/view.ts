@@ -1,10 +1,10 @@
 /** What a drain looks at, kept true by watches: pods by node, budgets, and which pods may be evicted. */
 import type { V1Pod, V1PodDisruptionBudget } from "@kubernetes/client-node";
-import { BudgetIndex } from "../../analysis/budgets.ts";
-import { classifyPods, type PodDecision } from "../../analysis/drain-filters.ts";
+import { BudgetIndex } from "../../analysis/budgets/budgets.ts";
+import { classifyPods, type PodDecision } from "../../analysis/drain/filters.ts";
 import type { BudgetFacts, Inventory, PodFacts } from "../../analysis/inventory.ts";
-import { Owners } from "../../analysis/owners.ts";
-import { Disks, Makers } from "../../analysis/unprotected.ts";
+import { Owners } from "../../analysis/workloads/owners.ts";
+import { Disks, Makers } from "../../analysis/budgets/unprotected.ts";
 import type { Api } from "../../cluster/api.ts";
 import { budgetFacts, podFacts, readInventory, readWorkloads } from "../../cluster/inventory.ts";
 import { LiveCollection, type Change } from "../../cluster/live.ts";

@@ -7,10 +7,10 @@
 import type { AwsFacts, InstanceFacts } from "../../analysis/aws.ts";
 import { judge } from "../../analysis/conditions/index.ts";
 import { attachmentFindings } from "../../analysis/conditions/members.ts";
-import { vpcFindings } from "../../analysis/conditions/workers.ts";
-import { NO_INVENTORY } from "../../analysis/conditions/world.ts";
+import { vpcFindings } from "../../analysis/conditions/vpc/selection.ts";
+import { NO_INVENTORY } from "../../analysis/world.ts";
 import { refuse, type Finding } from "../../analysis/finding.ts";
-import { groupsOf } from "../../analysis/members/machines.ts";
+import { groupsOf } from "../../analysis/etcd/machines.ts";
 import { instanceIdOf, vpcsNamed } from "../../analysis/vpc/select.ts";
 import type { AwsSide } from "../../cluster/aws/side.ts";
 import { readInventory } from "../../cluster/inventory.ts";

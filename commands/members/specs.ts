@@ -1,6 +1,6 @@
 /** What the commands on members of the control plane are given. */
 import { z } from "zod";
-import { MemberGroups } from "../../analysis/members/machines.ts";
+import { MemberGroups } from "../../analysis/etcd/machines.ts";
 import { AwsAccess } from "../../cluster/aws/access.ts";
 import { EtcdAccess } from "../etcd.ts";
 import { FreshSpec } from "../fresh.ts";

@@ -1,7 +1,7 @@
 /** The actions that `migrate check` judges, and their options: made from the schemas of the questions, so that none is left out. */
 import { z } from "zod";
 import { Question, type Action } from "../../analysis/check/index.ts";
-import { nearest } from "../../analysis/suggest.ts";
+import { nearest } from "../../analysis/support/suggest.ts";
 
 /** Two more, which are about a stack's config. */
 export const CONFIG_ACTIONS = {

@@ -1,7 +1,7 @@
 /** Answers one question from files: what is wrong with them first, since nothing can be judged by half a picture. */
 import { answer, type Question } from "../../analysis/check/index.ts";
 import type { AwsFacts } from "../../analysis/aws.ts";
-import type { World } from "../../analysis/conditions/world.ts";
+import type { World } from "../../analysis/world.ts";
 import { blocks, type Finding } from "../../analysis/finding.ts";
 import { openCreateFindings } from "../../analysis/recovery/pending.ts";
 import { CLUSTER_TAG } from "../../analysis/vpc/select.ts";
@@ -14,7 +14,7 @@ import {
   type StackConfig,
   type VpcStackConfig,
 } from "../../config/stack.ts";
-import type { SnapshotFacts } from "../../analysis/snapshot.ts";
+import type { SnapshotFacts } from "../../analysis/etcd/snapshot.ts";
 import type { Report, Told } from "./report.ts";
 
 /** What the program itself tells of a stage. */

@@ -2,7 +2,7 @@
 import { open, readdir, readFile, stat } from "node:fs/promises";
 import path from "node:path";
 import { text } from "node:stream/consumers";
-import type { SnapshotFacts } from "../../analysis/snapshot.ts";
+import type { SnapshotFacts } from "../../analysis/etcd/snapshot.ts";
 import type { GivenFile } from "../../cluster/files/place.ts";
 import { lookAtSnapshot } from "./snapshot-file.ts";
 

@@ -2,8 +2,8 @@
 /** `migrate`: what a reviewer or CI asks without access to the cluster. */
 import path from "node:path";
 import { parseArgs, type ParseArgsOptionsConfig } from "node:util";
-import type { World } from "../../analysis/conditions/world.ts";
-import { didYouMean } from "../../analysis/suggest.ts";
+import type { World } from "../../analysis/world.ts";
+import { didYouMean } from "../../analysis/support/suggest.ts";
 import type { StackConfig } from "../../config/stack.ts";
 import { writeWhole } from "../files.ts";
 import { runProcess } from "../process.ts";

@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import { createReadStream } from "node:fs";
 import { open, stat } from "node:fs/promises";
 import { pipeline } from "node:stream/promises";
-import type { SnapshotFacts } from "../../analysis/snapshot.ts";
+import type { SnapshotFacts } from "../../analysis/etcd/snapshot.ts";
 
 const HASH_BYTES = 32;
 /** The database is written in pages, so that what is left over is the hash. Source: etcdutl, snapshot/v3_snapshot.go. */

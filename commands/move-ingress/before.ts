@@ -1,12 +1,12 @@
 /** What speaks against moving the ingress pods, looked at before the first one is touched. */
-import { budgetFindings } from "../../analysis/budget-findings.ts";
+import { budgetFindings } from "../../analysis/budgets/findings.ts";
 import { isServing, servicePods } from "../../analysis/conditions/services.ts";
-import { placeText } from "../../analysis/conditions/workers.ts";
-import { classifyPods, drainFindings, podKey } from "../../analysis/drain-filters.ts";
+import { placeText } from "../../analysis/conditions/vpc/selection.ts";
+import { classifyPods, drainFindings, podKey } from "../../analysis/drain/filters.ts";
 import { blocks, type Finding } from "../../analysis/finding.ts";
 import type { Inventory, NodeFacts, PodFacts, ServiceFacts } from "../../analysis/inventory.ts";
-import { obstacle, VolumeIndex } from "../../analysis/obstacles.ts";
-import { placePods } from "../../analysis/placement.ts";
+import { obstacle, VolumeIndex } from "../../analysis/placement/obstacles.ts";
+import { placePods } from "../../analysis/placement/placement.ts";
 import { Refusal } from "../context.ts";
 import type { MoveSpec } from "./index.ts";
 import { replicasOf } from "./replicas.ts";

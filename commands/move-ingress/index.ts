@@ -4,7 +4,7 @@
  */
 import type { V1Pod } from "@kubernetes/client-node";
 import { z } from "zod";
-import { Apart, placeText } from "../../analysis/conditions/workers.ts";
+import { Apart, placeText } from "../../analysis/conditions/vpc/selection.ts";
 import { AwsAccess } from "../../cluster/aws/access.ts";
 import type { AwsSide } from "../../cluster/aws/side.ts";
 import { podFacts, readInventory } from "../../cluster/inventory.ts";

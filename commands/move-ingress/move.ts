@@ -1,8 +1,8 @@
 /** The move itself: looks, evicts what may go now, looks again. */
-import { BudgetIndex } from "../../analysis/budgets.ts";
+import { BudgetIndex } from "../../analysis/budgets/budgets.ts";
 import { isServing, servicePods } from "../../analysis/conditions/services.ts";
-import { placeText } from "../../analysis/conditions/workers.ts";
-import { podKey } from "../../analysis/drain-filters.ts";
+import { placeText } from "../../analysis/conditions/vpc/selection.ts";
+import { podKey } from "../../analysis/drain/filters.ts";
 import type { Finding } from "../../analysis/finding.ts";
 import type { Inventory, PodFacts, ServiceFacts } from "../../analysis/inventory.ts";
 import { evict } from "../../cluster/actions.ts";

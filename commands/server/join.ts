@@ -4,9 +4,9 @@
  */
 import type { V1Node } from "@kubernetes/client-node";
 import { z } from "zod";
-import { TWO_VOTERS_SINCE } from "../../analysis/conditions/server-volumes.ts";
+import { TWO_VOTERS_SINCE } from "../../analysis/conditions/server/volumes.ts";
 import { hold, type Finding } from "../../analysis/finding.ts";
-import { memberFindings } from "../../analysis/members/health.ts";
+import { memberFindings } from "../../analysis/etcd/health.ts";
 import { setMark } from "../../cluster/actions.ts";
 import { expandHome } from "../../cluster/connect.ts";
 import { defineCommand, Refusal, type Context } from "../context.ts";

@@ -3,9 +3,9 @@
  * A separate `etcd leave` would leave an API server running without etcd, which stalls leader elections.
  */
 import { z } from "zod";
-import { TWO_VOTERS_SINCE } from "../../analysis/conditions/server-volumes.ts";
-import { memberFindings, type SeenMembers } from "../../analysis/members/health.ts";
-import { quorumFindings } from "../../analysis/quorum.ts";
+import { TWO_VOTERS_SINCE } from "../../analysis/conditions/server/volumes.ts";
+import { memberFindings, type SeenMembers } from "../../analysis/etcd/health.ts";
+import { quorumFindings } from "../../analysis/etcd/quorum.ts";
 import { setMark } from "../../cluster/actions.ts";
 import { defineCommand, Refusal, type Context, type Outcome } from "../context.ts";
 import { EtcdAccess, EtcdTool, readEtcd } from "../etcd.ts";

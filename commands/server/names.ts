@@ -4,7 +4,7 @@
  */
 import { z } from "zod";
 import { judge } from "../../analysis/conditions/index.ts";
-import { NO_INVENTORY } from "../../analysis/conditions/world.ts";
+import { NO_INVENTORY } from "../../analysis/world.ts";
 import { askDns, DnsAccess } from "../../cluster/dns.ts";
 import { defineCommand, Refusal } from "../context.ts";
 import { holdsSteadily, SteadySpec } from "../steady.ts";

@@ -1,6 +1,6 @@
 /** How gates, checks and previews see what plan `server` is about: machines, load, tokens, certificates. */
 import { z } from "zod";
-import type { Need, World } from "../../analysis/conditions/world.ts";
+import type { Need, World } from "../../analysis/world.ts";
 import type { Api } from "../../cluster/api.ts";
 import { LoadAccess, readLoad } from "../../cluster/prometheus.ts";
 import { servedNames } from "../../cluster/served-names.ts";

@@ -7,7 +7,7 @@
  * - If leaving etcd or the wipe fails, the machine reboots (main.go, handle). So silence does not prove that it has left etcd.
  */
 import type { V1Node } from "@kubernetes/client-node";
-import { RESET_AT } from "../../analysis/conditions/server-volumes.ts";
+import { RESET_AT } from "../../analysis/conditions/server/volumes.ts";
 import { hold, type Finding } from "../../analysis/finding.ts";
 import { deleteNode, setMark } from "../../cluster/actions.ts";
 import { Refusal, type Context } from "../context.ts";

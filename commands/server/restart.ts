@@ -3,7 +3,7 @@ import { z } from "zod";
 import { judge, type Demand } from "../../analysis/conditions/index.ts";
 import { refuse, type Finding } from "../../analysis/finding.ts";
 import type { PodFacts } from "../../analysis/inventory.ts";
-import { Owners } from "../../analysis/owners.ts";
+import { Owners } from "../../analysis/workloads/owners.ts";
 import { applicationOf } from "../../analysis/server/applications.ts";
 import type { Api } from "../../cluster/api.ts";
 import { readInventory } from "../../cluster/inventory.ts";

@@ -1,6 +1,6 @@
 /** Resets drained workers one at a time, keeps their data disks, and deletes their Nodes. */
 import { z } from "zod";
-import { RESET_AT } from "../../analysis/conditions/server-volumes.ts";
+import { RESET_AT } from "../../analysis/conditions/server/volumes.ts";
 import { refuse } from "../../analysis/finding.ts";
 import { defineCommand, Refusal } from "../context.ts";
 import { FreshSnapshot, FreshSpec } from "../fresh.ts";

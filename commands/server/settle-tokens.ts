@@ -1,9 +1,9 @@
 /** After the issuer has changed, waits until the kubelet has renewed every pod's token or the pod was restarted. */
 import { z } from "zod";
 import { judge } from "../../analysis/conditions/index.ts";
-import { NO_INVENTORY } from "../../analysis/conditions/world.ts";
+import { NO_INVENTORY } from "../../analysis/world.ts";
 import { refuse, type Finding } from "../../analysis/finding.ts";
-import { Owners } from "../../analysis/owners.ts";
+import { Owners } from "../../analysis/workloads/owners.ts";
 import { ALLOW_RESTART, RENEWAL_RULE } from "../../analysis/server/token-life.ts";
 import { readInventory } from "../../cluster/inventory.ts";
 import { defineCommand, Refusal, type Context, type Outcome } from "../context.ts";

@@ -3,7 +3,7 @@
  * as the eviction API does; how many pods are healthy is counted here, from the pods themselves.
  */
 import type { BudgetFacts } from "../../analysis/inventory.ts";
-import { matchesSelector } from "../../analysis/selectors.ts";
+import { matchesSelector } from "../../analysis/workloads/selectors.ts";
 import type { BudgetWatch, Dip, DipCause } from "./data.ts";
 import { isHealthy, type PodState } from "./pods.ts";
 

@@ -1,9 +1,9 @@
 /** The plan `server`: a Talos cluster from small machines to one dedicated server; same etcd, same certificates. */
 import { existsSync } from "node:fs";
 import { refuse, type Finding } from "../../analysis/finding.ts";
-import { forecastDrain } from "../../analysis/drain-forecast.ts";
-import { forecastText } from "../../analysis/forecast-text.ts";
-import type { World } from "../../analysis/conditions/world.ts";
+import { forecastDrain } from "../../analysis/drain/forecast.ts";
+import { forecastText } from "../../analysis/drain/forecast-text.ts";
+import type { World } from "../../analysis/world.ts";
 import { serverConfigFindings } from "../../analysis/server/config-findings.ts";
 import { gibibytes } from "../../analysis/server/capacity.ts";
 import { volumeOf } from "../../analysis/server/volumes.ts";

@@ -1,9 +1,9 @@
 /** The plan `upgrade`: drain and upgrade as artefacts that can be checked. */
 import type { Requirement } from "../../analysis/conditions/index.ts";
-import { forecastDrain } from "../../analysis/drain-forecast.ts";
-import { addedLoad, loadText } from "../../analysis/drain-load.ts";
-import { forecastText } from "../../analysis/forecast-text.ts";
-import { STAGE_LABEL } from "../../analysis/rollout.ts";
+import { forecastDrain } from "../../analysis/drain/forecast.ts";
+import { addedLoad, loadText } from "../../analysis/drain/load.ts";
+import { forecastText } from "../../analysis/drain/forecast-text.ts";
+import { STAGE_LABEL } from "../../analysis/artefacts/rollout.ts";
 import type { Inventory } from "../../analysis/inventory.ts";
 import type { SteadySpec } from "../../commands/steady.ts";
 import type { UpgradeConfig } from "../../config/upgrade.ts";

@@ -6,7 +6,7 @@ import {
   RolloutError,
   type Rollout,
   type RolloutStage,
-} from "../../analysis/rollout.ts";
+} from "../../analysis/artefacts/rollout.ts";
 import type { UpgradeConfig } from "../../config/upgrade.ts";
 import type { CarriedFacts } from "../facts.ts";
 

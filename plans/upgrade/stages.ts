@@ -1,8 +1,8 @@
 /** The stages of the plan `upgrade`, as data. */
 import type { ArtefactExpectation } from "../../analysis/conditions/artefact.ts";
 import type { Requirement } from "../../analysis/conditions/index.ts";
-import { skipsEtcd } from "../../analysis/etcd-upgrade.ts";
-import { STAGE_LABEL, type RolloutStage } from "../../analysis/rollout.ts";
+import { skipsEtcd } from "../../analysis/etcd/upgrade.ts";
+import { STAGE_LABEL, type RolloutStage } from "../../analysis/artefacts/rollout.ts";
 import type { CarriedFacts } from "../facts.ts";
 import type { Stage } from "../stage.ts";
 import { acceptedEtcd, rolloutBefore, type Settings } from "./settings.ts";

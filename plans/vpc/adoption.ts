@@ -1,6 +1,6 @@
 /** Takes what exists already into the program instead of making it. */
 import * as pulumi from "@pulumi/pulumi";
-import { didYouMean } from "../../analysis/suggest.ts";
+import { didYouMean } from "../../analysis/support/suggest.ts";
 import { keptPaths } from "../../components/keep-existing.ts";
 import { adoptedGroup } from "./launching.ts";
 import {

@@ -5,7 +5,7 @@
 import { text } from "node:stream/consumers";
 import * as kubernetes from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { NO_INVENTORY } from "../../analysis/conditions/world.ts";
+import { NO_INVENTORY } from "../../analysis/world.ts";
 import { OUTPUTS, referenceTo, type DeclaredResource } from "../../analysis/adoption/declared.ts";
 import { VpcConfig } from "../../config/vpc.ts";
 import { adoptedNames } from "./control-plane/names.ts";

@@ -1,10 +1,10 @@
 /** What the preview of a drain tells: nodes in order, budgets in the way, time, and what it adds elsewhere. */
 import type { AwsFacts } from "../../analysis/aws.ts";
-import type { World } from "../../analysis/conditions/world.ts";
-import { forecastDrain } from "../../analysis/drain-forecast.ts";
-import { addedLoad, loadText } from "../../analysis/drain-load.ts";
-import { drainOrder } from "../../analysis/drain-order.ts";
-import { forecastText, seconds } from "../../analysis/forecast-text.ts";
+import type { World } from "../../analysis/world.ts";
+import { forecastDrain } from "../../analysis/drain/forecast.ts";
+import { addedLoad, loadText } from "../../analysis/drain/load.ts";
+import { drainOrder } from "../../analysis/drain/order.ts";
+import { forecastText, seconds } from "../../analysis/drain/forecast-text.ts";
 import { workersOf, type Worker } from "../../analysis/vpc/select.ts";
 import type { Selection } from "./selection.ts";
 import type { Settings } from "./settings.ts";

@@ -1,6 +1,6 @@
 /** A part of the plan `vpc`: stages that belong together, with all that happens in them. */
 import type { Requirement } from "../../analysis/conditions/index.ts";
-import type { World } from "../../analysis/conditions/world.ts";
+import type { World } from "../../analysis/world.ts";
 import type { StageFrame } from "../frame.ts";
 import type { Stage } from "../stage.ts";
 

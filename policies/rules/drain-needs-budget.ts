@@ -1,5 +1,5 @@
-import { budgetFindings } from "../../analysis/budget-findings.ts";
-import { allowedDisruptions, BudgetIndex, budgetRule, desiredHealthy } from "../../analysis/budgets.ts";
+import { budgetFindings } from "../../analysis/budgets/findings.ts";
+import { allowedDisruptions, BudgetIndex, budgetRule, desiredHealthy } from "../../analysis/budgets/budgets.ts";
 import type { Finding } from "../../analysis/finding.ts";
 import type { BudgetFacts, Inventory } from "../../analysis/inventory.ts";
 import { traitsOf } from "../../commands/traits.ts";

@@ -1,6 +1,6 @@
-import { LONGEST_AGE_MINUTES } from "../../analysis/snapshot.ts";
+import { LONGEST_AGE_MINUTES } from "../../analysis/etcd/snapshot.ts";
 import { z } from "zod";
-import { INPUT_VARIABLE } from "../../commands/document.ts";
+import { INPUT_VARIABLE } from "../../analysis/documents/command.ts";
 import {
   commandOf,
   commandsOf,

@@ -1,4 +1,4 @@
-import { INPUT_VARIABLE } from "../../commands/document.ts";
+import { INPUT_VARIABLE } from "../../analysis/documents/command.ts";
 import { isCommand } from "../documents.ts";
 import { keysOf, read } from "../reading.ts";
 import { undecided, violation, type Rule, type Verdict } from "../rule.ts";

@@ -1,5 +1,5 @@
 import type { Finding } from "../../analysis/finding.ts";
-import { checkRollout, compareNames, type RolloutStage } from "../../analysis/rollout.ts";
+import { checkRollout, compareNames, type RolloutStage } from "../../analysis/artefacts/rollout.ts";
 import {
   commandOf,
   commandsOf,
@@ -13,13 +13,13 @@ import { isRecord } from "../reading.ts";
 import { violation, type Rule, type Verdict } from "../rule.ts";
 import type { StackView } from "../view.ts";
 
-/** The shape of a rollout is judged by analysis/rollout.ts; that it is verified in between is batch-after-verified. */
+/** The shape of a rollout is judged by analysis/artefacts/rollout.ts; that it is verified in between is batch-after-verified. */
 const VERIFIED = ["see the rule batch-after-verified"];
 
 export const oneCanary: Rule = {
   name: "one-canary",
   demands: "The canary is exactly one node, and every node is upgraded in one stage only.",
-  why: "a canary of several nodes puts more at risk than it has to, and a node in two batches is taken down twice (analysis/rollout.ts)",
+  why: "a canary of several nodes puts more at risk than it has to, and a node in two batches is taken down twice (analysis/artefacts/rollout.ts)",
   repair: "name one canary, and every other node in one batch: cluster-migration:upgrade.rollout",
   resource: (one) => {
     const command = commandOf(one);

@@ -1,5 +1,5 @@
 import { isMemberGroup, RELEASE } from "../../analysis/engine/members.ts";
-import { groupsOf, MemberGroups } from "../../analysis/members/machines.ts";
+import { groupsOf, MemberGroups } from "../../analysis/etcd/machines.ts";
 import { commandsOf, named, undecidedDocuments, type DocumentedCommand } from "../documents.ts";
 import { readText } from "../reading.ts";
 import { violation, type Rule, type Verdict } from "../rule.ts";

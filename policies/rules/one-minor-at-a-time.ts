@@ -1,7 +1,7 @@
 import { z } from "zod";
 import type { Finding } from "../../analysis/finding.ts";
-import { checkUpgradePath } from "../../analysis/upgrade-path.ts";
-import { isPreRelease, readVersion } from "../../analysis/versions.ts";
+import { checkUpgradePath } from "../../analysis/versions/upgrade-path.ts";
+import { isPreRelease, readVersion } from "../../analysis/versions/versions.ts";
 import { commandsOf, demandsOf, named, undecidedDocuments, type DocumentedCommand } from "../documents.ts";
 import { read } from "../reading.ts";
 import { undecided, violation, type Rule, type Verdict } from "../rule.ts";

@@ -1,5 +1,5 @@
-import { compareNames, STAGE_LABEL } from "../../analysis/rollout.ts";
-import { RECORD, StageRecord } from "../../analysis/stage-record.ts";
+import { compareNames, STAGE_LABEL } from "../../analysis/artefacts/rollout.ts";
+import { RECORD, StageRecord } from "../../analysis/documents/record.ts";
 import { lastStages } from "../../analysis/stage-traits.ts";
 import { commandsOf, isCheck } from "../documents.ts";
 import { readText } from "../reading.ts";

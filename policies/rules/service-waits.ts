@@ -1,4 +1,4 @@
-import { compareVersions, readVersion } from "../../analysis/versions.ts";
+import { compareVersions, readVersion } from "../../analysis/versions/versions.ts";
 import { isRecord, read, readText } from "../reading.ts";
 import { violation, type Rule } from "../rule.ts";
 import type { ResourceView, StackView } from "../view.ts";

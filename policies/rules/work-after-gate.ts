@@ -1,5 +1,5 @@
 import { traitsOf } from "../../commands/traits.ts";
-import { RECORD } from "../../analysis/stage-record.ts";
+import { RECORD } from "../../analysis/documents/record.ts";
 import {
   commandsOf,
   gatesBefore,

@@ -8,9 +8,9 @@ import {
   checkUncordonFile,
   checkVersionsFile,
   readNodeTable,
-} from "../../analysis/artefacts.ts";
+} from "../../analysis/artefacts/artefacts.ts";
 import type { Finding } from "../../analysis/finding.ts";
-import { planRollout } from "../../analysis/rollout.ts";
+import { planRollout } from "../../analysis/artefacts/rollout.ts";
 
 const nodes = ["lab-node-0", "lab-node-1", "lab-node-2"];
 const node = "lab-node-1";

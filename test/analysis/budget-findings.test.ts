@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { budgetFindings } from "../../analysis/budget-findings.ts";
-import { budgetRule, desiredHealthy, unprotectedPods } from "../../analysis/budgets.ts";
+import { budgetFindings } from "../../analysis/budgets/findings.ts";
+import { budgetRule, desiredHealthy, unprotectedPods } from "../../analysis/budgets/budgets.ts";
 import type { Finding } from "../../analysis/finding.ts";
 import type { BudgetFacts, Inventory, PodFacts } from "../../analysis/inventory.ts";
 import { budget, deployment, inventory, pod, select, status, workload } from "./facts.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { forecastDrain } from "../../analysis/drain-forecast.ts";
+import { forecastDrain } from "../../analysis/drain/forecast.ts";
 import type { PodFacts } from "../../analysis/inventory.ts";
 import { budget, inventory, node, pod, select, status } from "./facts.ts";
 

@@ -8,9 +8,9 @@ import {
   neverAllows,
   percentOf,
   podsToAllowOne,
-} from "../../analysis/budgets.ts";
+} from "../../analysis/budgets/budgets.ts";
 import type { BudgetFacts, LabelSelector } from "../../analysis/inventory.ts";
-import { matchesSelector } from "../../analysis/selectors.ts";
+import { matchesSelector } from "../../analysis/workloads/selectors.ts";
 import { budget, pod } from "./facts.ts";
 
 const fields = (field: "minAvailable" | "maxUnavailable", value: number | string) => ({

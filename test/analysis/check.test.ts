@@ -1,7 +1,7 @@
 /** What was not read is never passed, whatever the question. */
 import { describe, expect, it } from "vitest";
 import { answer, CHECKS, Question, type Action } from "../../analysis/check/index.ts";
-import type { World } from "../../analysis/conditions/world.ts";
+import type { World } from "../../analysis/world.ts";
 import { inventory } from "./facts.ts";
 
 const endpoint = "https://api.k8s.example:6443";

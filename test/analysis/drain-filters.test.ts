@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { comebackFindings, tolerates } from "../../analysis/comeback.ts";
-import { classifyPods, drainFindings, podKey } from "../../analysis/drain-filters.ts";
+import { comebackFindings, tolerates } from "../../analysis/placement/comeback.ts";
+import { classifyPods, drainFindings, podKey } from "../../analysis/drain/filters.ts";
 import type { PodFacts, Taint, Toleration } from "../../analysis/inventory.ts";
 import { deployment, inventory, node, pod, toleration, workload } from "./facts.ts";
 

@@ -1,9 +1,9 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { allowedDisruptions, desiredHealthy } from "../../analysis/budgets.ts";
-import { type Forecast, type ForecastSettings, forecastDrain, waves } from "../../analysis/drain-forecast.ts";
-import { podKey } from "../../analysis/drain-filters.ts";
-import { forecastText, seconds } from "../../analysis/forecast-text.ts";
+import { allowedDisruptions, desiredHealthy } from "../../analysis/budgets/budgets.ts";
+import { type Forecast, type ForecastSettings, forecastDrain, waves } from "../../analysis/drain/forecast.ts";
+import { podKey } from "../../analysis/drain/filters.ts";
+import { forecastText, seconds } from "../../analysis/drain/forecast-text.ts";
 import type { BudgetFacts, Inventory } from "../../analysis/inventory.ts";
 import { budget, deployment, inventory, node, pod, select, status, workload } from "./facts.ts";
 

@@ -1,9 +1,9 @@
 /** What a drain adds elsewhere, and how it went against its forecast. */
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { compareDrain } from "../../analysis/drain-comparison.ts";
-import { forecastDrain } from "../../analysis/drain-forecast.ts";
-import { addedLoad, loadText } from "../../analysis/drain-load.ts";
+import { compareDrain } from "../../analysis/drain/comparison.ts";
+import { forecastDrain } from "../../analysis/drain/forecast.ts";
+import { addedLoad, loadText } from "../../analysis/drain/load.ts";
 import { deployment, inventory, node, pod } from "./facts.ts";
 
 const READY = 6;

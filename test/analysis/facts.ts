@@ -1,6 +1,6 @@
 /** Small pieces of an inventory, each with defaults of a healthy cluster. */
 
-import { expectedEndpoints } from "../../analysis/endpoints.ts";
+import { expectedEndpoints } from "../../analysis/workloads/endpoints.ts";
 import type {
   BudgetFacts,
   BudgetStatus,

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { Heap } from "../../analysis/heap.ts";
+import { Heap } from "../../analysis/support/heap.ts";
 
 test("a heap gives back what it was given, in order, equals in the order they came", () => {
   fc.assert(

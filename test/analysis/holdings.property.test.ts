@@ -2,7 +2,7 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import type { HostPort, PodFacts, VolumeFacts } from "../../analysis/inventory.ts";
-import { placePods } from "../../analysis/placement.ts";
+import { placePods } from "../../analysis/placement/placement.ts";
 import { inventory, node, pod } from "./facts.ts";
 
 const NODES = ["n0", "n1", "n2"];

@@ -2,7 +2,7 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import type { NodeFacts, PodFacts, PodTerm } from "../../analysis/inventory.ts";
-import { placePods } from "../../analysis/placement.ts";
+import { placePods } from "../../analysis/placement/placement.ts";
 import { inventory, node, pod, select } from "./facts.ts";
 
 const HOST = "kubernetes.io/hostname";

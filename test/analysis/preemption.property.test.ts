@@ -2,7 +2,7 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import type { PodFacts } from "../../analysis/inventory.ts";
-import { placePods } from "../../analysis/placement.ts";
+import { placePods } from "../../analysis/placement/placement.ts";
 import { inventory, node, pod } from "./facts.ts";
 
 const SIZE = 10;

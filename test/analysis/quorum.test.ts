@@ -8,7 +8,7 @@ import {
   quorumFindings,
   tolerance,
   votersOf,
-} from "../../analysis/quorum.ts";
+} from "../../analysis/etcd/quorum.ts";
 
 const voter = (name: string, more: Partial<Member> = {}): Member => ({
   name,

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { removedApiFindings } from "../../analysis/removed-apis.ts";
+import { removedApiFindings } from "../../analysis/versions/removed-apis.ts";
 
 const object = (apiVersion: string, kind: string, more: object = {}): unknown => ({
   apiVersion,

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { removedLabelFindings } from "../../analysis/removed-labels.ts";
+import { removedLabelFindings } from "../../analysis/versions/removed-labels.ts";
 
 const MASTER = "node-role.kubernetes.io/master";
 const SUCCESSOR = "node-role.kubernetes.io/control-plane";

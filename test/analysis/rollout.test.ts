@@ -8,7 +8,7 @@ import {
   checkRollout,
   compareNames,
   planRollout,
-} from "../../analysis/rollout.ts";
+} from "../../analysis/artefacts/rollout.ts";
 
 const workers = (...names: string[]): RolloutNode[] => names.map((name) => ({ name, controlPlane: false }));
 const lab = [{ name: "lab-node-0", controlPlane: true }, ...workers("lab-node-1", "lab-node-2")];

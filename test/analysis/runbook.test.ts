@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { planRollout } from "../../analysis/rollout.ts";
-import { checkRunbook, namesWord } from "../../analysis/runbook-check.ts";
-import { type RunbookFacts, renderRunbook } from "../../analysis/runbook.ts";
+import { planRollout } from "../../analysis/artefacts/rollout.ts";
+import { checkRunbook, namesWord } from "../../analysis/artefacts/runbook-check.ts";
+import { type RunbookFacts, renderRunbook } from "../../analysis/artefacts/runbook.ts";
 
 const nodes = ["lab-node-0", "lab-node-1", "lab-node-2"].map((name, index) => ({
   name,

@@ -6,7 +6,7 @@ import {
   matchesSelector,
   requiredPairs,
   selectorText,
-} from "../../analysis/selectors.ts";
+} from "../../analysis/workloads/selectors.ts";
 import { select } from "./facts.ts";
 
 const expressions = (...matchExpressions: SelectorRequirement[]): LabelSelector => ({

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
-import { checkSkewDocument, fillSkewTemplate } from "../../analysis/skew-template.ts";
+import { checkSkewDocument, fillSkewTemplate } from "../../analysis/artefacts/skew-template.ts";
 
 const template = (apiserver = '"1.34"', question = '"?"'): unknown =>
   parse(`

@@ -9,8 +9,8 @@ import {
   inRange,
   skewAnswers,
   skewWindow,
-} from "../../analysis/skew.ts";
-import { compareMinors, formatMinor, minorOf } from "../../analysis/versions.ts";
+} from "../../analysis/versions/skew.ts";
+import { compareMinors, formatMinor, minorOf } from "../../analysis/versions/versions.ts";
 
 const minors = (...texts: string[]) => texts.map((text) => minorOf(text));
 const show = ({ min, max }: Range): string => `${formatMinor(min)}..${formatMinor(max)}`;

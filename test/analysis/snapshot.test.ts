@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { type SnapshotFacts, type SnapshotQuestion, checkSnapshot } from "../../analysis/snapshot.ts";
+import { type SnapshotFacts, type SnapshotQuestion, checkSnapshot } from "../../analysis/etcd/snapshot.ts";
 
 const good: SnapshotFacts = {
   path: "/backup/snapshot.db",

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { didYouMean, editDistance, nearest } from "../../analysis/suggest.ts";
+import { didYouMean, editDistance, nearest } from "../../analysis/support/suggest.ts";
 
 describe("editDistance", () => {
   test.each([

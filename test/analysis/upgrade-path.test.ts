@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { blocks } from "../../analysis/finding.ts";
-import { type UpgradePath, checkUpgradePath, upgradeSteps } from "../../analysis/upgrade-path.ts";
+import { type UpgradePath, checkUpgradePath, upgradeSteps } from "../../analysis/versions/upgrade-path.ts";
 
 const check = (path: UpgradePath) => checkUpgradePath(path);
 const codes = (path: UpgradePath): string[] => check(path).map(({ code }) => code);

@@ -14,7 +14,7 @@ import {
   parseVersion,
   readVersion,
   versionFromConfig,
-} from "../../analysis/versions.ts";
+} from "../../analysis/versions/versions.ts";
 
 describe("reading a version", () => {
   test.each<[string, number, number, number | null, string | null, string]>([

@@ -8,7 +8,7 @@ import { fleet } from "../../bench/forecast/fleet.ts";
 import { runMeasured } from "../../bench/measured-process.ts";
 import { table } from "../../bench/report.ts";
 import { ratios, spread, type BenchResult } from "../../bench/result.ts";
-import { forecastDrain } from "../../analysis/drain-forecast.ts";
+import { forecastDrain } from "../../analysis/drain/forecast.ts";
 
 let dir = "";
 beforeAll(async () => {

@@ -1,6 +1,6 @@
 /** VER-* and TAL-04: versions that cannot follow each other, and those that only look so. */
 import { describe, expect, it } from "vitest";
-import { atLeast, parseMinorField } from "../../analysis/versions.ts";
+import { atLeast, parseMinorField } from "../../analysis/versions/versions.ts";
 import { readFiles } from "../../cluster/files/index.ts";
 import { metadata, node, pod, type Wire } from "../files/samples.ts";
 import { coversKinds } from "./kinds.ts";

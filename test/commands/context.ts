@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import type { Api } from "../../cluster/api.ts";
 import type { Context } from "../../commands/context.ts";
-import type { CommandDocument } from "../../commands/document.ts";
+import type { CommandDocument } from "../../analysis/documents/command.ts";
 import { sha256 } from "../../commands/files.ts";
 import { afterwards } from "../cluster/cleanup.ts";
 

@@ -1,5 +1,5 @@
 /** A control plane of three, for the commands on its members: machines in AWS, nodes in the cluster, votes in etcd. */
-import type { Member } from "../../analysis/quorum.ts";
+import type { Member } from "../../analysis/etcd/quorum.ts";
 import { memberFacts, type EtcdEndpointStatus, type ListedMember } from "../../cluster/etcd.ts";
 import type { Outcome } from "../../commands/context.ts";
 import { release, type Etcd } from "../../commands/members/release.ts";

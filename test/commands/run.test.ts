@@ -6,7 +6,7 @@ import { text as readText } from "node:stream/consumers";
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
 import { defineCommand, Refusal, type CommandDefinition, type Context } from "../../commands/context.ts";
-import type { CommandDocument } from "../../commands/document.ts";
+import type { CommandDocument } from "../../analysis/documents/command.ts";
 import { Journal, type Entry } from "../../commands/drain/journal.ts";
 import { sha256, writeWhole } from "../../commands/files.ts";
 import { COMMANDS } from "../../commands/registry.ts";

@@ -1,7 +1,7 @@
 /** Which pods of a workload without a budget may go, by what the watch has said so far. */
 import { describe, expect, it } from "vitest";
-import { Owners } from "../../analysis/owners.ts";
-import { Disks, Makers } from "../../analysis/unprotected.ts";
+import { Owners } from "../../analysis/workloads/owners.ts";
+import { Disks, Makers } from "../../analysis/budgets/unprotected.ts";
 import { Siblings } from "../../commands/drain/siblings.ts";
 import type { Inventory, VolumeFacts } from "../../analysis/inventory.ts";
 import { deployment, node, pod } from "../analysis/facts.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { CommandDocument } from "../../commands/document.ts";
+import type { CommandDocument } from "../../analysis/documents/command.ts";
 import { BudgetedWorkload } from "../../components/budgeted-workload.ts";
 import { ClusterCommand } from "../../components/cluster-command.ts";
 import { MigrationRecord } from "../../components/migration-record.ts";

@@ -1,7 +1,7 @@
 /** What stands in every stage, such as the resources of a whole VPC, as `compose` places it between gate and check. */
 import * as kubernetes from "@pulumi/kubernetes";
 import { expect, it } from "vitest";
-import type { StageRecord } from "../../analysis/stage-record.ts";
+import type { StageRecord } from "../../analysis/documents/record.ts";
 import { composeStack } from "../../plans/compose.ts";
 import type { Plan } from "../../plans/plan.ts";
 import { upgradePlan } from "../../plans/upgrade/index.ts";

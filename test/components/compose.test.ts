@@ -1,7 +1,7 @@
 /** What the program declares at each stage, on the way forward and on the way back. */
 import { describe, expect, it } from "vitest";
-import type { StageRecord } from "../../analysis/stage-record.ts";
-import type { CommandDocument } from "../../commands/document.ts";
+import type { StageRecord } from "../../analysis/documents/record.ts";
+import type { CommandDocument } from "../../analysis/documents/command.ts";
 import type { UpgradeStackConfig } from "../../config/stack.ts";
 import { composeStack } from "../../plans/compose.ts";
 import { upgradePlan } from "../../plans/upgrade/index.ts";

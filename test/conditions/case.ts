@@ -1,6 +1,6 @@
 /** One case of one condition. */
 import type { Demand } from "../../analysis/conditions/index.ts";
-import type { World } from "../../analysis/conditions/world.ts";
+import type { World } from "../../analysis/world.ts";
 import { inventory } from "../analysis/facts.ts";
 
 export interface Case {

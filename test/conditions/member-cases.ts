@@ -1,8 +1,8 @@
 /** Conditions on the members of the control plane. */
 import type { EbsVolumeFacts } from "../../analysis/aws.ts";
 import type { Demand } from "../../analysis/conditions/index.ts";
-import type { EtcdMemberFacts, World } from "../../analysis/conditions/world.ts";
-import type { Member } from "../../analysis/quorum.ts";
+import type { EtcdMemberFacts, World } from "../../analysis/world.ts";
+import type { Member } from "../../analysis/etcd/quorum.ts";
 import { volumeFacts } from "../../cluster/aws/facts.ts";
 import { pod } from "../analysis/facts.ts";
 import { account, instance, worker } from "../analysis/vpc/aws.ts";

@@ -1,5 +1,5 @@
 /** Conditions on pods that do not follow a change of the endpoint. */
-import type { ApiCaller } from "../../analysis/conditions/world.ts";
+import type { ApiCaller } from "../../analysis/world.ts";
 import { node, pod } from "../analysis/facts.ts";
 import { world, type Case } from "./case.ts";
 

@@ -1,5 +1,5 @@
 /** Conditions on volumes, pods and votes that move from machine to machine. */
-import { TWO_VOTERS_SINCE } from "../../analysis/conditions/server-volumes.ts";
+import { TWO_VOTERS_SINCE } from "../../analysis/conditions/server/volumes.ts";
 import type { ClaimFacts, VolumeFacts } from "../../analysis/inventory.ts";
 import { COPY_LABEL } from "../../analysis/server/volumes.ts";
 import { node, pod, workload } from "../analysis/facts.ts";

@@ -1,7 +1,7 @@
 /** Conditions on what is left where all is to go. */
 import type { AwsFacts, InterfaceFacts, TenantFacts } from "../../analysis/aws.ts";
 import type { Demand } from "../../analysis/conditions/index.ts";
-import type { World } from "../../analysis/conditions/world.ts";
+import type { World } from "../../analysis/world.ts";
 import { account, balancer, instance, peering, securityGroup, subnet, table } from "../analysis/vpc/aws.ts";
 import { world, type Case } from "./case.ts";
 

@@ -1,7 +1,7 @@
 /** Conditions on security groups: those of others, and those that are to go. */
 import type { InterfaceFacts } from "../../analysis/aws.ts";
 import type { Demand } from "../../analysis/conditions/index.ts";
-import type { World } from "../../analysis/conditions/world.ts";
+import type { World } from "../../analysis/world.ts";
 import { account, securityGroup } from "../analysis/vpc/aws.ts";
 import { world, type Case } from "./case.ts";
 

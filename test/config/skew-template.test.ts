@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { SKEW_ANSWER_KEYS } from "../../analysis/skew.ts";
+import { SKEW_ANSWER_KEYS } from "../../analysis/versions/skew.ts";
 import { answerTemplate } from "../../config/skew-template.ts";
 
 let folder: string;

@@ -1,7 +1,7 @@
 /** A Pulumi program that declares a stage of plan `vpc` without its commands, so it needs no cluster. */
 import { readFileSync } from "node:fs";
 import * as kubernetes from "@pulumi/kubernetes";
-import type { World } from "../../analysis/conditions/world.ts";
+import type { World } from "../../analysis/world.ts";
 import type { VpcConfig } from "../../config/vpc.ts";
 import { recordedOutputs } from "../../plans/pending.ts";
 import { settle } from "../../plans/vpc/settings.ts";

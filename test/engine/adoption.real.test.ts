@@ -7,7 +7,7 @@ import * as elb from "@aws-sdk/client-elastic-load-balancing-v2";
 import { UpdateAssumeRolePolicyCommand } from "@aws-sdk/client-iam";
 import { CreateHostedZoneCommand } from "@aws-sdk/client-route-53";
 import { beforeAll, expect, it } from "vitest";
-import { NO_INVENTORY } from "../../analysis/conditions/world.ts";
+import { NO_INVENTORY } from "../../analysis/world.ts";
 import { readBalancer } from "../../cluster/aws/balancer-settings.ts";
 import { EXISTING_FINDERS } from "../../cluster/aws/find/existing.ts";
 import { findMade } from "../../cluster/aws/find/index.ts";

@@ -6,7 +6,7 @@ import { promisify } from "node:util";
 import type { Inventory } from "../../analysis/inventory.ts";
 import { openCluster } from "../../cluster/connect.ts";
 import { readInventory } from "../../cluster/inventory.ts";
-import type { StageRecord } from "../../analysis/stage-record.ts";
+import type { StageRecord } from "../../analysis/documents/record.ts";
 import { readRecord } from "../../cluster/record.ts";
 import type { LabConfigInput } from "../../lab/cluster/index.ts";
 import { operations, type EngineResult } from "../../lab/engine/index.ts";

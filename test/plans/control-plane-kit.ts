@@ -1,5 +1,5 @@
 /** The sample's control plane on its move, and the commands that its stages declare. */
-import type { World } from "../../analysis/conditions/world.ts";
+import type { World } from "../../analysis/world.ts";
 import type { StageFrame } from "../../plans/frame.ts";
 import { controlPlanePart } from "../../plans/vpc/control-plane/index.ts";
 import { movingOf, type Moving } from "../../plans/vpc/control-plane/settings.ts";

@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { beforeAll, describe, expect, it } from "vitest";
 import type { GroupFacts } from "../../analysis/aws.ts";
-import { NO_INVENTORY } from "../../analysis/conditions/world.ts";
+import { NO_INVENTORY } from "../../analysis/world.ts";
 import { groupFacts } from "../../cluster/aws/facts.ts";
 import { schemaOf } from "../../components/aws-schema.ts";
 import type { Standing } from "../../plans/plan.ts";

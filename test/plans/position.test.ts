@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { StageRecord } from "../../analysis/stage-record.ts";
+import type { StageRecord } from "../../analysis/documents/record.ts";
 import {
   clusterFindings,
   lostRecordFindings,

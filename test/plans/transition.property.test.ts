@@ -4,7 +4,7 @@
  */
 import fc from "fast-check";
 import { beforeEach, describe, expect, it } from "vitest";
-import type { StageRecord } from "../../analysis/stage-record.ts";
+import type { StageRecord } from "../../analysis/documents/record.ts";
 import { nextRecord, positionOf, type OwnOutputs } from "../../plans/position.ts";
 import type { Stage } from "../../plans/stage.ts";
 import { decide, type Transition } from "../../plans/transition.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { NO_INVENTORY } from "../../analysis/conditions/world.ts";
+import { NO_INVENTORY } from "../../analysis/world.ts";
 import { SharedWorkers } from "../../components/shared-workers.ts";
 import { Adoption } from "../../plans/vpc/adoption.ts";
 import { declare } from "../components/mocks.ts";

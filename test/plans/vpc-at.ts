@@ -1,6 +1,6 @@
 /** What plan `vpc` declares in AWS at a stage, for tests. */
 import * as kubernetes from "@pulumi/kubernetes";
-import type { World } from "../../analysis/conditions/world.ts";
+import type { World } from "../../analysis/world.ts";
 import type { VpcConfig } from "../../config/vpc.ts";
 import type { Standing } from "../../plans/plan.ts";
 import { settle } from "../../plans/vpc/settings.ts";

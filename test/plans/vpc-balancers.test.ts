@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import type { ExistingBalancer } from "../../analysis/adoption/balancer.ts";
 import { judge } from "../../analysis/conditions/index.ts";
-import { NO_INVENTORY } from "../../analysis/conditions/world.ts";
+import { NO_INVENTORY } from "../../analysis/world.ts";
 import { balancerFindings } from "../../plans/vpc/balancer-settings.ts";
 import { partsOf } from "../../plans/vpc/parts.ts";
 import { settle } from "../../plans/vpc/settings.ts";

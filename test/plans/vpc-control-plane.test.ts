@@ -2,7 +2,7 @@
 import * as kubernetes from "@pulumi/kubernetes";
 import { describe, expect, it, test } from "vitest";
 import { referencesIn } from "../../analysis/adoption/declared.ts";
-import type { World } from "../../analysis/conditions/world.ts";
+import type { World } from "../../analysis/world.ts";
 import { COMMANDS } from "../../commands/registry.ts";
 import { adoptionFindings } from "../../plans/vpc/control-plane/adoption.ts";
 import { controlPlanePart } from "../../plans/vpc/control-plane/index.ts";

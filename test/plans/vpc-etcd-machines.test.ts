@@ -1,7 +1,7 @@
 /** Members whose etcd has a machine of its own: what is different about their move, as the program declares it. */
 import * as kubernetes from "@pulumi/kubernetes";
 import { expect, it } from "vitest";
-import type { World } from "../../analysis/conditions/world.ts";
+import type { World } from "../../analysis/world.ts";
 import { COMMANDS } from "../../commands/registry.ts";
 import { controlPlanePart } from "../../plans/vpc/control-plane/index.ts";
 import { adoptedNames } from "../../plans/vpc/control-plane/names.ts";

@@ -1,7 +1,7 @@
 /** The clean-up of plan `vpc` as the program declares it: resources, gates, commands. */
 import { describe, expect, it, test } from "vitest";
 import { judge } from "../../analysis/conditions/index.ts";
-import type { World } from "../../analysis/conditions/world.ts";
+import type { World } from "../../analysis/world.ts";
 import { COMMANDS } from "../../commands/registry.ts";
 import type { StageFrame } from "../../plans/frame.ts";
 import { finishPart } from "../../plans/vpc/finish/index.ts";

@@ -1,6 +1,6 @@
 /** The preview of a drain against the command that runs it. */
 import { expect, it } from "vitest";
-import { seconds } from "../../analysis/forecast-text.ts";
+import { seconds } from "../../analysis/drain/forecast-text.ts";
 import { readInventory } from "../../cluster/inventory.ts";
 import { drainForecast } from "../../plans/vpc/forecast.ts";
 import { Selection } from "../../plans/vpc/selection.ts";

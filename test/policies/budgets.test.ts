@@ -1,4 +1,4 @@
-/** Budgets that a stack declares beside the workloads they select: analysis/budgets.ts, asked at preview. */
+/** Budgets that a stack declares beside the workloads they select: analysis/budgets/budgets.ts, asked at preview. */
 import { describe, expect, test } from "vitest";
 import type { ResourceView } from "../../policies/view.ts";
 import { reports, undecided } from "./judge.ts";

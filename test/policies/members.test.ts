@@ -1,6 +1,6 @@
 /** One member of the control plane at a time, and its group only after its machine has ended. */
 import { expect, test } from "vitest";
-import type { CommandDocument } from "../../commands/document.ts";
+import type { CommandDocument } from "../../analysis/documents/command.ts";
 import type { ResourceView } from "../../policies/view.ts";
 import { reportsOf, ruleNamed } from "./judge.ts";
 import { resource, urn } from "./program.ts";

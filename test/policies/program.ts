@@ -5,7 +5,7 @@
 import { createRequire } from "node:module";
 import * as pulumi from "@pulumi/pulumi";
 import type { RegisterResourceRequest } from "@pulumi/pulumi/proto/resource_pb.js";
-import type { World } from "../../analysis/conditions/world.ts";
+import type { World } from "../../analysis/world.ts";
 import { parseStackConfig, type StackConfig } from "../../config/stack.ts";
 import type { VpcConfig } from "../../config/vpc.ts";
 import { composeStack, type ComposeArgs } from "../../plans/compose.ts";

@@ -1,6 +1,6 @@
 /** The emergency copy on a worker's encrypted disk, from talosctl's answers to the findings of the gates. */
 import { expect, it, vi } from "vitest";
-import type { World } from "../../analysis/conditions/world.ts";
+import type { World } from "../../analysis/world.ts";
 import { Talosctl } from "../../commands/talos.ts";
 import { node } from "../analysis/facts.ts";
 import { world } from "../conditions/case.ts";

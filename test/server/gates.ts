@@ -1,6 +1,6 @@
 /** Judges machine configs with the gates of the example stack. */
 import { judge } from "../../analysis/conditions/index.ts";
-import type { World } from "../../analysis/conditions/world.ts";
+import type { World } from "../../analysis/world.ts";
 import type { Finding } from "../../analysis/finding.ts";
 import { Settings } from "../../plans/server/settings.ts";
 import { serverStages, type ServerStage } from "../../plans/server/stages.ts";

@@ -2,7 +2,7 @@
 import { renameSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { TWO_VOTERS_SINCE } from "../../analysis/conditions/server-volumes.ts";
+import { TWO_VOTERS_SINCE } from "../../analysis/conditions/server/volumes.ts";
 import { Refusal } from "../../commands/context.ts";
 import { joinMember } from "../../commands/server/join.ts";
 import { leaveMember } from "../../commands/server/leave.ts";

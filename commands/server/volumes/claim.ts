@@ -3,7 +3,7 @@
  * takes is written on the new volume first, so that a run that was cut short can go on.
  */
 import type { V1Node, V1PersistentVolume, V1PersistentVolumeClaim } from "@kubernetes/client-node";
-import { matchesTerms } from "../../../analysis/node-affinity.ts";
+import { matchesTerms } from "../../../analysis/workloads/node-affinity.ts";
 import { ApiError } from "../../../cluster/api.ts";
 import { volumeFacts } from "../../../cluster/storage.ts";
 import { Refusal, type Context } from "../../context.ts";

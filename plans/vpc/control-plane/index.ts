@@ -1,7 +1,7 @@
 /** The second part of the plan `vpc`: the control plane, from `control-plane` to `control-plane-moved`. */
-import type { World } from "../../../analysis/conditions/world.ts";
-import { forecastDrain } from "../../../analysis/drain-forecast.ts";
-import { forecastText } from "../../../analysis/forecast-text.ts";
+import type { World } from "../../../analysis/world.ts";
+import { forecastDrain } from "../../../analysis/drain/forecast.ts";
+import { forecastText } from "../../../analysis/drain/forecast-text.ts";
 import type { Stage } from "../../stage.ts";
 import type { PlanPart } from "../part.ts";
 import { ControlPlaneWork, nodesOf } from "./commands.ts";

@@ -1,6 +1,6 @@
 /** Declares what stands of the control plane at a stage: the shape, in resources. */
 import * as pulumi from "@pulumi/pulumi";
-import type { World } from "../../../analysis/conditions/world.ts";
+import type { World } from "../../../analysis/world.ts";
 import { describe, refuse } from "../../../analysis/finding.ts";
 import { renderMemberUserData } from "../../../analysis/vpc/control-plane-user-data.ts";
 import { leadOf, recordsOf } from "../../../analysis/vpc/dns-target.ts";

@@ -1,6 +1,6 @@
 /** The last part of the plan `vpc`: what carries the suffix gives way to what does not, and the old VPC goes. */
 import type { Requirement } from "../../../analysis/conditions/index.ts";
-import type { World } from "../../../analysis/conditions/world.ts";
+import type { World } from "../../../analysis/world.ts";
 import { remainingText } from "../../../analysis/vpc/remaining.ts";
 import { workersOf } from "../../../analysis/vpc/select.ts";
 import type { Stage } from "../../stage.ts";

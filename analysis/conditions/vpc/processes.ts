@@ -1,0 +1,34 @@
+/** The condition on suspended Auto Scaling processes. The program never resumes a process that someone else suspended. */
+import { z } from "zod";
+import { refuse, warn } from "../../finding.ts";
+import { condition, NOT_DECIDED } from "../../world.ts";
+
+/** None of these processes is suspended in these groups. A group without instances needs no `Terminate`. */
+export const processesActive = condition(
+  z.strictObject({
+    groups: z.array(z.string()),
+    processes: z.array(z.string()),
+    /** Names the later stage that needs the processes. The finding is then only a warning. */
+    neededAt: z.string().optional(),
+  }),
+  ({ aws }, { groups, processes, neededAt }) => {
+    if (aws === undefined) return NOT_DECIDED;
+    return aws.groups.flatMap(({ name, suspended, instances }) => {
+      const blocking = processes.filter(
+        (one) => suspended.includes(one) && (one !== "Terminate" || instances.length > 0),
+      );
+      if (!groups.includes(name) || blocking.length === 0) return [];
+      const stage = neededAt === undefined ? "this stage" : `stage '${neededAt}'`;
+      return [
+        (neededAt === undefined ? refuse : warn)(
+          "GROUP-SUSPENDED",
+          `Auto Scaling group ${name}`,
+          `has suspended ${blocking.join(", ")}`,
+          `${stage} needs ${blocking.join(", ")}, and the program never resumes what someone else suspended`,
+          `just before ${stage}, check that the group has no instance marked Unhealthy, because AWS may replace it at once. Then run: aws autoscaling resume-processes --auto-scaling-group-name '${name}' --scaling-processes ${blocking.join(" ")}`,
+        ),
+      ];
+    });
+  },
+  ["aws"],
+);

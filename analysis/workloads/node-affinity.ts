@@ -1,0 +1,87 @@
+/** Node selectors and node affinity, as the scheduler reads them (k8s.io/component-helpers/scheduling/corev1/nodeaffinity). */
+
+import type { NodeFacts, NodeRequirement, NodeTerm } from "../inventory.ts";
+
+export type Place = Pick<NodeFacts, "name" | "labels">;
+
+export const ZONE_LABEL = "topology.kubernetes.io/zone";
+
+/**
+ * Other names of the zone: the label's former name, and the key that the EBS CSI driver puts into a volume's affinity. The
+ * driver sets its own label only once it runs on the node, so a new node may lack it for a moment.
+ */
+const ZONE_KEYS: ReadonlySet<string> = new Set([
+  ZONE_LABEL,
+  "failure-domain.beta.kubernetes.io/zone",
+  "topology.ebs.csi.aws.com/zone",
+]);
+
+export const isZoneKey = (key: string): boolean => ZONE_KEYS.has(key);
+
+const REGION_KEYS: ReadonlySet<string> = new Set([
+  "topology.kubernetes.io/region",
+  "failure-domain.beta.kubernetes.io/region",
+]);
+
+/** By its other names as well; and what every node has, and a file that somebody has shortened may not. */
+export function labelOf({ name, labels }: Place, key: string): string | undefined {
+  const own = labels[key];
+  if (own !== undefined) return own;
+  const zone = labels[ZONE_LABEL];
+  if (isZoneKey(key)) return zone;
+  // The zone's name begins with it: `eu-central-1a`, `europe-west1-b`.
+  if (REGION_KEYS.has(key)) return labels["topology.kubernetes.io/region"] ?? zone?.replace(/-?[a-z]$/, "");
+  if (key === "kubernetes.io/hostname") return name;
+  return key === "kubernetes.io/os" ? "linux" : undefined;
+}
+
+/** One of the terms holds. No terms at all (`[]`) and a term without requirements hold nowhere; null: everywhere. */
+export const matchesTerms = (terms: readonly NodeTerm[] | null, place: Place): boolean =>
+  terms === null || terms.some((term) => matchesTerm(term, place));
+
+function matchesTerm({ expressions, fields }: NodeTerm, place: Place): boolean {
+  if (expressions.length === 0 && fields.length === 0) return false;
+  return (
+    expressions.every((one) => holds(one, labelOf(place, one.key))) &&
+    fields.every((one) => holds(one, one.key === "metadata.name" ? place.name : undefined))
+  );
+}
+
+export const matchesNodeSelector = (selector: Readonly<Record<string, string>>, place: Place): boolean =>
+  Object.entries(selector).every(([key, value]) => labelOf(place, key) === value);
+
+/** @param value of the node's label; undefined: it has none */
+export function holds({ operator, values }: NodeRequirement, value: string | undefined): boolean {
+  switch (operator) {
+    case "In":
+      return value !== undefined && values.includes(value);
+    case "NotIn":
+      return value === undefined || !values.includes(value);
+    case "Exists":
+      return value !== undefined;
+    case "DoesNotExist":
+      return value === undefined;
+    case "Gt":
+    case "Lt": {
+      const [limit] = values.map(wholeNumber);
+      const own = value === undefined ? null : wholeNumber(value);
+      if (own === null || limit === undefined || limit === null) return false;
+      return operator === "Gt" ? own > limit : own < limit;
+    }
+  }
+}
+
+const wholeNumber = (text: string): number | null => (/^[+-]?\d+$/.test(text) ? Number(text) : null);
+
+/** For people: `zone in [eu-central-1c]`. */
+export const termsText = (terms: readonly NodeTerm[]): string =>
+  terms
+    .map(({ expressions, fields }) =>
+      [...expressions, ...fields]
+        .map(
+          ({ key, operator, values }) =>
+            `${key} ${operator}${values.length === 0 ? "" : ` [${values.join(", ")}]`}`,
+        )
+        .join(" and "),
+    )
+    .join(", or ");
