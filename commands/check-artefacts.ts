@@ -7,9 +7,9 @@ import { parseArgs } from "node:util";
 import { z } from "zod";
 import { checkArtefact, ARTEFACT_NAMES, Expectation } from "../analysis/conditions/artefact.ts";
 import { describe, type Finding } from "../analysis/finding.ts";
-import { latestEvidence } from "./evidence.ts";
-import { sha256 } from "./files.ts";
-import { readArtefacts } from "./judge.ts";
+import { latestEvidence } from "./runtime/evidence.ts";
+import { sha256 } from "./runtime/files.ts";
+import { readArtefacts } from "./gates/judge.ts";
 
 const HELP = `Checks the artefacts of a run of plan upgrade.
 

@@ -1,7 +1,7 @@
 /** The cluster's etcd as a preview sees it: judged there already, and what commands that cannot be undone are bound to. */
 import { warn, type Finding } from "../analysis/finding.ts";
 import type { CommandDocument } from "../analysis/documents/command.ts";
-import { EtcdAccess, EtcdTool } from "../commands/etcd.ts";
+import { EtcdAccess, EtcdTool } from "../cluster/etcd/tool.ts";
 import type { Member } from "../analysis/etcd/quorum.ts";
 import type { Reads } from "./plan.ts";
 

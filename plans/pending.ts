@@ -2,8 +2,8 @@
 import { refuse, type Finding } from "../analysis/finding.ts";
 import { openCreateFindings } from "../analysis/recovery/pending.ts";
 import { nameOf, readState, type StackState } from "../analysis/recovery/state.ts";
-import { PulumiError, type StackEngine } from "../commands/recover/pulumi.ts";
-import { ProcessError } from "../commands/process.ts";
+import { PulumiError, type StackEngine } from "../cluster/pulumi.ts";
+import { ProcessError } from "../cluster/process.ts";
 import type { Standing } from "./plan.ts";
 
 type StateReader = Pick<StackEngine, "exported">;

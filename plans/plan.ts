@@ -5,7 +5,7 @@ import type { World } from "../analysis/world.ts";
 import type { Requirement } from "../analysis/conditions/index.ts";
 import type { Finding } from "../analysis/finding.ts";
 import type { OutsideAccess } from "../cluster/outside.ts";
-import type { ServerReads } from "../commands/server/reads.ts";
+import type { ServerReads } from "../cluster/talos/reads.ts";
 import type { StackConfig } from "../config/stack.ts";
 import type { CarriedFacts } from "./facts.ts";
 import type { FrameArgs, StageFrame } from "./frame.ts";

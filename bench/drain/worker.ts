@@ -3,10 +3,10 @@ import { mkdir } from "node:fs/promises";
 import path from "node:path";
 import { text as readText } from "node:stream/consumers";
 import { openCluster } from "../../cluster/connect.ts";
-import type { Context } from "../../commands/context.ts";
+import type { Context } from "../../commands/runtime/context.ts";
 import type { CommandDocument } from "../../analysis/documents/command.ts";
 import { drainNodes, type DrainSpec } from "../../commands/drain/index.ts";
-import { stopSignal } from "../../commands/stop.ts";
+import { stopSignal } from "../../commands/runtime/stop.ts";
 
 export interface DrainJob {
   readonly kubeconfig: string;

@@ -1,6 +1,6 @@
 /** From the text of a file to the values in it: JSON, also several of them one after the other, or YAML documents. */
 import { LineCounter, parseAllDocuments } from "yaml";
-import { hexIds } from "../etcd.ts";
+import { hexIds } from "../etcd/output.ts";
 import { skipSpace, valueEnd } from "./offsets.ts";
 import type { GivenFile, Located, Place } from "./place.ts";
 

@@ -9,7 +9,7 @@ import {
   statusFacts,
   type EtcdEndpointStatus,
   type ListedMember,
-} from "../etcd.ts";
+} from "../etcd/output.ts";
 import { checked, fileProblem, isObject, type Source } from "./check.ts";
 import type { Document } from "./documents.ts";
 import type { Located, Place } from "./place.ts";

@@ -4,11 +4,11 @@ import { parseArgs } from "node:util";
 import { z } from "zod";
 import { DeclaredResource } from "../../analysis/adoption/declared.ts";
 import type { VpcConfig } from "../../config/vpc.ts";
-import { runProcess } from "../process.ts";
-import { PulumiCli } from "../recover/pulumi.ts";
-import { accessOf, configOf } from "../stack-config.ts";
-import { stopSignal } from "../stop.ts";
-import { runTool } from "../tool.ts";
+import { runProcess } from "../../cluster/process.ts";
+import { PulumiCli } from "../../cluster/pulumi.ts";
+import { accessOf, configOf } from "../cli/stack-config.ts";
+import { stopSignal } from "../runtime/stop.ts";
+import { runTool } from "../cli/tool.ts";
 import { adopt } from "./adopt.ts";
 
 const HELP = `Finds in AWS what stage \`baseline\` of plan \`vpc\` declares, and prints the ids as \`adopt\` takes them.

@@ -6,16 +6,16 @@ import { z } from "zod";
 import { Apart, placeText } from "../../analysis/conditions/vpc/selection.ts";
 import { AwsAccess } from "../../cluster/aws/access.ts";
 import type { AwsSide } from "../../cluster/aws/side.ts";
-import { withAws } from "../aws-commands.ts";
-import { defineCommand, Refusal, type Context, type Outcome } from "../context.ts";
+import { withAws } from "../runtime/aws.ts";
+import { defineCommand, Refusal, type Context, type Outcome } from "../runtime/context.ts";
 import { DrainSpec } from "../drain/index.ts";
-import { Journal } from "../drain/journal.ts";
-import { FreshSnapshot, FreshSpec } from "../fresh.ts";
-import { patiently } from "../patience.ts";
-import { demandPossible, quieten } from "./before.ts";
-import type { EndingEntry, Subject } from "./ending.ts";
-import { ENDING_TIMING, type EndingTiming } from "./endings.ts";
-import { lookAround } from "./field.ts";
+import { Journal } from "../runtime/journal.ts";
+import { FreshSnapshot, FreshSpec } from "../etcd/fresh-snapshot.ts";
+import { patiently } from "../../cluster/patience.ts";
+import { demandPossible, quieten } from "./preflight.ts";
+import type { EndingEntry, Subject } from "./termination-steps.ts";
+import { ENDING_TIMING, type EndingTiming } from "./terminations.ts";
+import { lookAround } from "./view.ts";
 import { drainPass, type Pass } from "./pass.ts";
 
 const Spec = DrainSpec.omit({ nodes: true })

@@ -1,15 +1,15 @@
 /** One drain of many nodes, and beside it the ends of their instances. */
 import { drainOrder } from "../../analysis/drain/order.ts";
 import type { AwsSide } from "../../cluster/aws/side.ts";
-import type { Context } from "../context.ts";
+import type { Context } from "../runtime/context.ts";
 import type { DrainHooks } from "../drain/engine.ts";
 import type { DrainState } from "../drain/progress.ts";
 import { drainNodes, type DrainReport } from "../drain/index.ts";
-import type { Journal } from "../drain/journal.ts";
+import type { Journal } from "../runtime/journal.ts";
 import type { DrainView } from "../drain/view.ts";
-import type { Ending, EndingEntry, Step, Subject } from "./ending.ts";
-import { Endings, type EndingTiming } from "./endings.ts";
-import type { Field } from "./field.ts";
+import type { Ending, EndingEntry, Step, Subject } from "./termination-steps.ts";
+import { Endings, type EndingTiming } from "./terminations.ts";
+import type { Field } from "./view.ts";
 import type { DrainWorkersSpec } from "./index.ts";
 
 export interface PassArgs {

@@ -1,7 +1,7 @@
 /** What the journal of a drain says of a pod. */
 import type { BudgetFacts, PodFacts } from "../../analysis/inventory.ts";
 import type { Relation } from "../../analysis/budgets/unprotected.ts";
-import type { Entry } from "./journal.ts";
+import type { Entry } from "../runtime/journal.ts";
 import type { DrainView } from "./view.ts";
 
 export function entryOf(event: Entry["event"], pod: PodFacts, view: DrainView, now: Date): Entry {

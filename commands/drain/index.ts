@@ -5,12 +5,12 @@ import { forecastDrain } from "../../analysis/drain/forecast.ts";
 import type { Inventory } from "../../analysis/inventory.ts";
 import { readInventory } from "../../cluster/inventory.ts";
 import { printTable } from "../../cluster/tables.ts";
-import { defineCommand, Refusal, type Context } from "../context.ts";
+import { defineCommand, Refusal, type Context } from "../runtime/context.ts";
 import { judge } from "../../analysis/conditions/index.ts";
-import { patiently } from "../patience.ts";
-import { holdsSteadily } from "../steady.ts";
+import { patiently } from "../../cluster/patience.ts";
+import { holdsSteadily } from "../runtime/steady.ts";
 import { DrainEngine, type DrainHooks } from "./engine.ts";
-import { Journal, type Entry } from "./journal.ts";
+import { Journal, type Entry } from "../runtime/journal.ts";
 import { drainText } from "./text.ts";
 import { DrainView } from "./view.ts";
 

@@ -1,7 +1,7 @@
 /** Says why a drain does not go on: each pod that is left, and what keeps it. Reported, not waited out. */
 import { judge } from "../../analysis/conditions/index.ts";
 import { hold, type Finding } from "../../analysis/finding.ts";
-import { Refusal } from "../context.ts";
+import { Refusal } from "../runtime/context.ts";
 import type { DrainSettings } from "./engine.ts";
 import type { DrainView } from "./view.ts";
 

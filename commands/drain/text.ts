@@ -1,6 +1,6 @@
 /** The output of a drain, in the words of `kubectl drain`, from its journal: whole also when several runs made it. */
 import { podKey } from "../../analysis/drain/filters.ts";
-import type { Entry, Journal } from "./journal.ts";
+import type { Entry, Journal } from "../runtime/journal.ts";
 import type { DrainView } from "./view.ts";
 
 export function drainText(nodes: readonly string[], view: DrainView, journal: Journal<Entry>): string[] {

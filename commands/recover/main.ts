@@ -5,12 +5,12 @@ import { parseArgs } from "node:util";
 import type { PendingCreate } from "../../analysis/recovery/state.ts";
 import type { Candidate } from "../../analysis/recovery/verdict.ts";
 import type { StackConfig } from "../../config/stack.ts";
-import { pause } from "../context.ts";
-import { writeWhole } from "../files.ts";
-import { accessOf, configOf } from "../stack-config.ts";
-import { stopSignal } from "../stop.ts";
-import { runTool } from "../tool.ts";
-import { PulumiCli } from "./pulumi.ts";
+import { pause } from "../runtime/context.ts";
+import { writeWhole } from "../runtime/files.ts";
+import { accessOf, configOf } from "../cli/stack-config.ts";
+import { stopSignal } from "../runtime/stop.ts";
+import { runTool } from "../cli/tool.ts";
+import { PulumiCli } from "../../cluster/pulumi.ts";
 import { NameError, recover, type Outcome } from "./recover.ts";
 
 const HELP = `After a \`pulumi up\` that was killed: looks in AWS for each thing that it was making, and brings the stack's state in line.

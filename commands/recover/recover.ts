@@ -13,7 +13,7 @@ import {
   type FirstRule,
   type Judged,
 } from "../../analysis/recovery/verdict.ts";
-import type { StackEngine } from "./pulumi.ts";
+import type { StackEngine } from "../../cluster/pulumi.ts";
 import { table } from "./text.ts";
 
 export interface RecoverParts {

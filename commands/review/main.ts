@@ -4,7 +4,7 @@ import { appendFile } from "node:fs/promises";
 import { parseArgs } from "node:util";
 import { reviewEvents, type Review } from "../../analysis/engine/review.ts";
 import { blocks, describe } from "../../analysis/finding.ts";
-import { runTool } from "../tool.ts";
+import { runTool } from "../cli/tool.ts";
 import { annotations, summary } from "./github.ts";
 
 const HELP = `Judges a preview by the engine's own account of it.

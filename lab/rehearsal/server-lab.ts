@@ -4,7 +4,7 @@ import { mkdir } from "node:fs/promises";
 import path from "node:path";
 import { execa } from "execa";
 import { parse, stringify } from "yaml";
-import { parseVersions } from "../../cluster/talos.ts";
+import { parseVersions } from "../../cluster/talos/output.ts";
 import { ensure } from "../../toolchain/index.ts";
 import { startCloud, type Cloud } from "../cloud/index.ts";
 import { writeAtomic } from "../cluster/files.ts";

@@ -1,7 +1,7 @@
 /** What runs at each stage of the plan `server`, forward and on the way back. */
 import type { IssuerPlace } from "../../analysis/server/issuers.ts";
-import type { SteadySpec } from "../../commands/steady.ts";
-import type { MachineRef } from "../../commands/server/machines.ts";
+import type { SteadySpec } from "../../commands/runtime/steady.ts";
+import type { MachineRef } from "../../cluster/talos/machines.ts";
 import type { StageFrame } from "../frame.ts";
 import type { Settings } from "./settings.ts";
 import type { ServerStage } from "./stages.ts";

@@ -1,6 +1,6 @@
 /** What gates and checks of the plan `server` demand, each with the sentence that people read. */
 import type { Requirement } from "../../analysis/conditions/index.ts";
-import type { MachineRef } from "../../commands/server/machines.ts";
+import type { MachineRef } from "../../cluster/talos/machines.ts";
 import type { Settings } from "./settings.ts";
 
 export class Demands {

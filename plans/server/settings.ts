@@ -1,9 +1,9 @@
 /** What the config of plan `server` means: machines, URLs, how each thing is reached. Pure. */
 import type { z } from "zod";
 import { RENEWAL_WAIT_SECONDS } from "../../analysis/server/token-life.ts";
-import type { EtcdAccess } from "../../commands/etcd.ts";
-import type { ApiPlace, MachineRef } from "../../commands/server/machines.ts";
-import type { TalosAccess } from "../../commands/talos.ts";
+import type { EtcdAccess } from "../../cluster/etcd/tool.ts";
+import type { ApiPlace, MachineRef } from "../../cluster/talos/machines.ts";
+import type { TalosAccess } from "../../cluster/talos/talosctl.ts";
 import { milliValue, wholeValue } from "../../cluster/quantity.ts";
 import { RELEASE_ISSUER, releaseIdentity, type ServerConfig } from "../../config/server.ts";
 import type { Reads } from "../plan.ts";

@@ -9,7 +9,7 @@ import {
 } from "../../analysis/vpc/groups.ts";
 import { suffixed } from "../../analysis/vpc/names.ts";
 import type { AwsAccess } from "../../cluster/aws/access.ts";
-import type { EtcdAccess } from "../../commands/etcd.ts";
+import type { EtcdAccess } from "../../cluster/etcd/tool.ts";
 import type { PlaceConfig, VpcConfig } from "../../config/vpc.ts";
 import { StageOrder } from "./order.ts";
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { hexIds, parseEndpointStatus } from "../../cluster/etcd.ts";
+import { hexIds, parseEndpointStatus } from "../../cluster/etcd/output.ts";
 
 describe("what etcdctl prints", () => {
   it("keeps ids of 64 bits whole, as etcd's tables show them", () => {

@@ -3,7 +3,7 @@ import { hostname } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { acquireLease, type Held } from "../../cluster/lease.ts";
-import { patiently } from "../../commands/patience.ts";
+import { patiently } from "../../cluster/patience.ts";
 import { testContext } from "../commands/context.ts";
 import { failure, FakeServer, ok, unknown, withCertificates, type Asked } from "./fake-server.ts";
 

@@ -1,7 +1,7 @@
 /** `make adopt` as people run it, with a `pulumi` on PATH that answers from files. */
 import path from "node:path";
 import { describe, expect, it } from "vitest";
-import { PulumiCli } from "../../commands/recover/pulumi.ts";
+import { PulumiCli } from "../../cluster/pulumi.ts";
 import { withCleanup } from "../cluster/cleanup.ts";
 import { SAMPLE } from "../config/vpc-sample.ts";
 import { PulumiBench } from "./pulumi-bench.ts";

@@ -3,9 +3,9 @@ import { mkdtempSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import type { Api } from "../../cluster/api.ts";
-import type { Context } from "../../commands/context.ts";
+import type { Context } from "../../commands/runtime/context.ts";
 import type { CommandDocument } from "../../analysis/documents/command.ts";
-import { sha256 } from "../../commands/files.ts";
+import { sha256 } from "../../commands/runtime/files.ts";
 import { afterwards } from "../cluster/cleanup.ts";
 
 export interface TestContext extends Context {

@@ -1,8 +1,8 @@
 /** What the tests of drains share. */
 import { readFileSync } from "node:fs";
-import { Refusal } from "../../commands/context.ts";
+import { Refusal } from "../../commands/runtime/context.ts";
 import type { DrainSpec } from "../../commands/drain/index.ts";
-import type { Entry } from "../../commands/drain/journal.ts";
+import type { Entry } from "../../commands/runtime/journal.ts";
 import { FakeCluster } from "../cluster/fake-cluster.ts";
 
 export const spec = (nodes: readonly string[], more: Partial<DrainSpec> = {}): DrainSpec => ({

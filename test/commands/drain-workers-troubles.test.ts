@@ -1,8 +1,8 @@
 /** Drains of workers that are refused, cut short, or meet an AWS that is not well. */
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { Interrupted } from "../../commands/context.ts";
-import { STEPS } from "../../commands/drain-workers/ending.ts";
-import { Journal } from "../../commands/drain/journal.ts";
+import { Interrupted } from "../../commands/runtime/context.ts";
+import { STEPS } from "../../commands/drain-workers/termination-steps.ts";
+import { Journal } from "../../commands/runtime/journal.ts";
 import { ATTACHMENTS, NODES, type FakeCluster } from "../cluster/fake-cluster.ts";
 import { failure, withCertificates } from "../cluster/fake-server.ts";
 import { failsAfterOne, isBusyAtFirst, mustNotChange, throttles } from "./aws-behaviours.ts";

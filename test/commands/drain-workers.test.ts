@@ -1,6 +1,6 @@
 /** In which order workers are let go of, and what holds them. The fake notes what an instance still held when it was ended. */
 import { describe, expect, it } from "vitest";
-import { STEPS } from "../../commands/drain-workers/ending.ts";
+import { STEPS } from "../../commands/drain-workers/termination-steps.ts";
 import { drainWorkers } from "../../commands/drain-workers/index.ts";
 import { ATTACHMENTS, NODES, PODS } from "../cluster/fake-cluster.ts";
 import { withCertificates } from "../cluster/fake-server.ts";

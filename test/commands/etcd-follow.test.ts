@@ -1,6 +1,6 @@
 /** Where etcd is asked while its members move. */
 import { expect, it } from "vitest";
-import { EtcdAccess, EtcdTool } from "../../commands/etcd.ts";
+import { EtcdAccess, EtcdTool } from "../../cluster/etcd/tool.ts";
 import { withCleanup } from "../cluster/cleanup.ts";
 import { FakeCluster } from "../cluster/fake-cluster.ts";
 import { mustNotBeCalled, throttles } from "./aws-behaviours.ts";

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
-import { EtcdTool } from "../../commands/etcd.ts";
+import { EtcdTool } from "../../cluster/etcd/tool.ts";
 import { ensure } from "../../toolchain/index.ts";
 import { page } from "../docs/example.ts";
 import { keysOf, RealEtcd, Writers, type Place } from "./real-etcd.ts";

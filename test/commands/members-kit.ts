@@ -1,10 +1,10 @@
 /** A control plane of three, for the commands on its members: machines in AWS, nodes in the cluster, votes in etcd. */
 import type { Member } from "../../analysis/etcd/quorum.ts";
-import { memberFacts, type EtcdEndpointStatus, type ListedMember } from "../../cluster/etcd.ts";
-import type { Outcome } from "../../commands/context.ts";
-import { release, type Etcd } from "../../commands/members/release.ts";
-import { settle, type AskReady } from "../../commands/members/settle.ts";
-import type { ReleaseSpec, SettleMemberSpec } from "../../commands/members/specs.ts";
+import { memberFacts, type EtcdEndpointStatus, type ListedMember } from "../../cluster/etcd/output.ts";
+import type { Outcome } from "../../commands/runtime/context.ts";
+import { release, type Etcd } from "../../commands/etcd/release-member.ts";
+import { settle, type AskReady } from "../../commands/etcd/settle-member.ts";
+import type { ReleaseSpec, SettleMemberSpec } from "../../commands/etcd/member-specs.ts";
 import { FakeCluster } from "../cluster/fake-cluster.ts";
 import { snapshotIn, testContext, type TestContext } from "./context.ts";
 import { ACCESS, FakeAws, instanceOf, type Vpc } from "./fake-aws.ts";

@@ -8,7 +8,7 @@ import { ACTIONS, isAction, optionsOf, questionOf } from "../../commands/migrate
 import { readFromDisk } from "../../commands/migrate/files.ts";
 import { asTable, verdictOf, type Report } from "../../commands/migrate/report.ts";
 import { asSarif } from "../../commands/migrate/sarif.ts";
-import { runProcess, type ProcessResult } from "../../commands/process.ts";
+import { runProcess, type ProcessResult } from "../../cluster/process.ts";
 import { withCleanup } from "../cluster/cleanup.ts";
 import { BLOCKED, list, node, VERSION } from "../files/samples.ts";
 import { temporaryFolder } from "./context.ts";

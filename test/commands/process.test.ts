@@ -4,8 +4,8 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
-import { Interrupted, pause } from "../../commands/context.ts";
-import { ProcessError, runProcess } from "../../commands/process.ts";
+import { Interrupted, pause } from "../../commands/runtime/context.ts";
+import { ProcessError, runProcess } from "../../cluster/process.ts";
 import { withCleanup } from "../cluster/cleanup.ts";
 import { temporaryFolder } from "./context.ts";
 
@@ -115,7 +115,7 @@ describe("a pause", () => {
 });
 
 describe.concurrent("when to stop", () => {
-  const stopModule = path.join(import.meta.dirname, "../../commands/stop.ts");
+  const stopModule = path.join(import.meta.dirname, "../../commands/runtime/stop.ts");
   /** Prints why it was told to stop, and ends. */
   const waiter = (folder: string): string => {
     const file = path.join(folder, "waiter.ts");

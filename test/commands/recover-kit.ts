@@ -2,7 +2,7 @@
 import { readState } from "../../analysis/recovery/state.ts";
 import type { ImportFile } from "../../analysis/recovery/import-file.ts";
 import type { Candidate } from "../../analysis/recovery/verdict.ts";
-import type { StackEngine } from "../../commands/recover/pulumi.ts";
+import type { StackEngine } from "../../cluster/pulumi.ts";
 import { recover, type Outcome, type RecoverParts } from "../../commands/recover/recover.ts";
 
 export const VPC = "aws:ec2/vpc:Vpc";

@@ -1,7 +1,7 @@
 /** A small program for the engine: the components of plan `vpc` that make things of most types, without a cluster. */
 import * as pulumi from "@pulumi/pulumi";
 import { describe } from "../../analysis/finding.ts";
-import { PulumiCli } from "../../commands/recover/pulumi.ts";
+import { PulumiCli } from "../../cluster/pulumi.ts";
 import { DnsRecords } from "../../components/dns-records.ts";
 import { Network } from "../../components/network.ts";
 import { AutoScalingGroup, LaunchTemplate, Provider } from "../../components/aws.ts";

@@ -1,6 +1,6 @@
 /** A member of the control plane leaves its machine: in which order, what holds it, and what a run after a kill does. */
 import { describe, expect, it } from "vitest";
-import { STEPS } from "../../commands/drain-workers/ending.ts";
+import { STEPS } from "../../commands/drain-workers/termination-steps.ts";
 import { NODES } from "../cluster/fake-cluster.ts";
 import { withCertificates } from "../cluster/fake-server.ts";
 import { refusal } from "./drain-kit.ts";

@@ -10,11 +10,11 @@ import {
 } from "node:fs";
 import path from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { Refusal } from "../../commands/context.ts";
-import { EtcdTool } from "../../commands/etcd.ts";
-import { FreshSnapshot } from "../../commands/fresh.ts";
-import { sha256OfFile } from "../../commands/files.ts";
-import { snapshot, type SnapshotFacts } from "../../commands/snapshot.ts";
+import { Refusal } from "../../commands/runtime/context.ts";
+import { EtcdTool } from "../../cluster/etcd/tool.ts";
+import { FreshSnapshot } from "../../commands/etcd/fresh-snapshot.ts";
+import { sha256OfFile } from "../../commands/runtime/files.ts";
+import { snapshot, type SnapshotFacts } from "../../commands/etcd/snapshot.ts";
 import { withCleanup } from "../cluster/cleanup.ts";
 import { temporaryFolder, testContext, untouchable } from "./context.ts";
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import type { Finding, Severity } from "../../analysis/finding.ts";
 import { ApiError, UnreachableError } from "../../cluster/api.ts";
-import { Interrupted } from "../../commands/context.ts";
-import { holdsSteadily } from "../../commands/steady.ts";
+import { Interrupted } from "../../commands/runtime/context.ts";
+import { holdsSteadily } from "../../commands/runtime/steady.ts";
 import { withCleanup } from "../cluster/cleanup.ts";
 import { testContext, untouchable } from "./context.ts";
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { judge } from "../../analysis/conditions/index.ts";
 import { readInventory } from "../../cluster/inventory.ts";
-import { taint, type TaintSpec } from "../../commands/taint-workers.ts";
+import { taint, type TaintSpec } from "../../commands/nodes/taint-workers.ts";
 import { NODES, type FakeCluster } from "../cluster/fake-cluster.ts";
 import { failure, withCertificates } from "../cluster/fake-server.ts";
 import type { WireNode } from "../cluster/wire.ts";

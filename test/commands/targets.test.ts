@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { narrow, widen, type TargetsSpec } from "../../commands/targets.ts";
+import { narrow, widen, type TargetsSpec } from "../../commands/traffic/targets.ts";
 import { PODS, SERVICES } from "../cluster/fake-cluster.ts";
 import { failure, withCertificates } from "../cluster/fake-server.ts";
 import { throttles } from "./aws-behaviours.ts";

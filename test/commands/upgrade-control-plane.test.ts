@@ -2,7 +2,7 @@
 import { chmodSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { beforeEach, describe, expect, it } from "vitest";
-import { upgradeControlPlane } from "../../commands/upgrade-control-plane.ts";
+import { upgradeControlPlane } from "../../commands/kubeadm/upgrade-control-plane.ts";
 import { FakeCluster } from "../cluster/fake-cluster.ts";
 import { ok, withCertificates } from "../cluster/fake-server.ts";
 import { snapshotIn, temporaryFolder, testContext } from "./context.ts";

@@ -1,8 +1,8 @@
 /** Three control-plane machines: etcd's upgrade path, and faults between one machine and the next. */
 import { describe, expect, it } from "vitest";
-import { Refusal } from "../../commands/context.ts";
-import { gate } from "../../commands/judge.ts";
-import { upgradeControlPlane } from "../../commands/upgrade-control-plane.ts";
+import { Refusal } from "../../commands/runtime/context.ts";
+import { gate } from "../../commands/gates/judge.ts";
+import { upgradeControlPlane } from "../../commands/kubeadm/upgrade-control-plane.ts";
 import { settle } from "../../plans/upgrade/settings.ts";
 import { upgradeStages } from "../../plans/upgrade/stages.ts";
 import { FakeCluster } from "../cluster/fake-cluster.ts";

@@ -2,9 +2,9 @@
 import { chmodSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, it } from "vitest";
-import { Refusal } from "../../commands/context.ts";
-import { Machine, type MachineSpec } from "../../commands/machine.ts";
-import { upgradeNodes } from "../../commands/upgrade-nodes.ts";
+import { Refusal } from "../../commands/runtime/context.ts";
+import { Machine, type MachineSpec } from "../../commands/kubeadm/machine.ts";
+import { upgradeNodes } from "../../commands/kubeadm/upgrade-nodes.ts";
 import { KubeadmFlags } from "../../config/upgrade.ts";
 import { FakeCluster, NODES, PODS } from "../cluster/fake-cluster.ts";
 import { withCertificates } from "../cluster/fake-server.ts";

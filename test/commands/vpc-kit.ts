@@ -1,8 +1,8 @@
 /** What the tests of plan `vpc`'s commands share: a cluster on two VPCs, and a drain of the old one. */
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import type { Outcome } from "../../commands/context.ts";
-import type { EndingEntry } from "../../commands/drain-workers/ending.ts";
+import type { Outcome } from "../../commands/runtime/context.ts";
+import type { EndingEntry } from "../../commands/drain-workers/termination-steps.ts";
 import { drainAll, type DrainWorkersSpec } from "../../commands/drain-workers/index.ts";
 import { FakeCluster } from "../cluster/fake-cluster.ts";
 import { snapshotIn, testContext, type TestContext } from "./context.ts";

@@ -4,9 +4,9 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { Interrupted } from "../../commands/context.ts";
-import { ProcessError } from "../../commands/process.ts";
-import { awaitLeftOver, runWhole, type WholeOptions } from "../../commands/whole-process.ts";
+import { Interrupted } from "../../commands/runtime/context.ts";
+import { ProcessError } from "../../cluster/process.ts";
+import { awaitLeftOver, runWhole, type WholeOptions } from "../../commands/kubeadm/whole-process.ts";
 
 let dir: string;
 let lines: string[];

@@ -9,7 +9,7 @@ import { DeleteLaunchTemplateCommand, DescribeVolumesCommand } from "@aws-sdk/cl
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { describe } from "../../analysis/finding.ts";
 import { openCluster } from "../../cluster/connect.ts";
-import { Refusal, type Outcome } from "../../commands/context.ts";
+import { Refusal, type Outcome } from "../../commands/runtime/context.ts";
 import { COMMANDS } from "../../commands/registry.ts";
 import { layoutOf } from "../../lab/cluster/layout.ts";
 import { pkiOf } from "../../lab/cluster/pki.ts";

@@ -4,7 +4,7 @@ import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { uncordon } from "../../cluster/actions.ts";
 import { openCluster } from "../../cluster/connect.ts";
-import type { Entry } from "../../commands/drain/journal.ts";
+import type { Entry } from "../../commands/runtime/journal.ts";
 import type { Bench } from "../../lab/rehearsal/bench.ts";
 import { upgradeConfig } from "../../lab/rehearsal/upgrade-config.ts";
 import { changes, live, openBench, outFile, said } from "./support.ts";

@@ -1,7 +1,7 @@
 /** What a preview says of creates that an earlier `up` left open. */
 import { expect, test } from "vitest";
-import { ProcessError } from "../../commands/process.ts";
-import type { StackEngine } from "../../commands/recover/pulumi.ts";
+import { ProcessError } from "../../cluster/process.ts";
+import type { StackEngine } from "../../cluster/pulumi.ts";
 import { pendingFindings } from "../../plans/pending.ts";
 import { COMMAND, FakeEngine, VPC, wire, type Wire } from "../commands/recover-kit.ts";
 

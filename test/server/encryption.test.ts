@@ -1,7 +1,7 @@
 /** The emergency copy on a worker's encrypted disk, from talosctl's answers to the findings of the gates. */
 import { expect, it, vi } from "vitest";
 import type { World } from "../../analysis/world.ts";
-import { Talosctl } from "../../commands/talos.ts";
+import { Talosctl } from "../../cluster/talos/talosctl.ts";
 import { node } from "../analysis/facts.ts";
 import { world } from "../conditions/case.ts";
 import { talos } from "../conditions/server-cases.ts";

@@ -2,9 +2,9 @@
 import { rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import type { Refusal } from "../../commands/context.ts";
-import { sha256 } from "../../commands/files.ts";
-import { verifyImage } from "../../commands/server/image.ts";
+import type { Refusal } from "../../commands/runtime/context.ts";
+import { sha256 } from "../../commands/runtime/files.ts";
+import { verifyImage } from "../../commands/machines/verify-image.ts";
 import { withCleanup } from "../cluster/cleanup.ts";
 import { temporaryFolder, testContext, untouchable } from "../commands/context.ts";
 import { FakeTalosctl } from "./fake-talosctl.ts";

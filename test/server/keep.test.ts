@@ -1,6 +1,6 @@
 /** The list of emergency copies. */
 import { expect, it } from "vitest";
-import { listKept } from "../../commands/server/keep.ts";
+import { listKept } from "../../commands/artefacts/list-kept.ts";
 import { FakeServer, ok, withCertificates } from "../cluster/fake-server.ts";
 import { testContext } from "../commands/context.ts";
 

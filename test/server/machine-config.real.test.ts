@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
-import { readCandidate } from "../../commands/talos.ts";
+import { readCandidate } from "../../cluster/talos/talosctl.ts";
 import { ensure } from "../../toolchain/index.ts";
 import { withCleanup } from "../cluster/cleanup.ts";
 import { temporaryFolder } from "../commands/context.ts";

@@ -1,7 +1,7 @@
 /** Machine configs, from their text to the findings of the gates. */
 import { describe, expect, it } from "vitest";
 import { serverConfigFindings } from "../../analysis/server/config-findings.ts";
-import { parseMachineConfig, parseMachineConfigResources } from "../../cluster/machine-config.ts";
+import { parseMachineConfig, parseMachineConfigResources } from "../../cluster/talos/machine-config.ts";
 import { world } from "../conditions/case.ts";
 import { machine, talos } from "../conditions/server-cases.ts";
 import { atGate, codes, configDocument, example } from "./gates.ts";

@@ -1,6 +1,6 @@
 /** The wait for an old record's TTL, against a name server on loopback. Each question advances the clock by 10 s. */
 import { expect, it } from "vitest";
-import { settleNames } from "../../commands/server/names.ts";
+import { settleNames } from "../../commands/dns/settle-names.ts";
 import { DnsServer } from "../../lab/dataplane/dns/server.ts";
 import { testContext, untouchable } from "../commands/context.ts";
 

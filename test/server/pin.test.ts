@@ -1,6 +1,6 @@
 /** The label by which applications are pinned: where they are, and where their volumes are. */
 import { expect, it } from "vitest";
-import { pin } from "../../commands/server/pin.ts";
+import { pin } from "../../commands/workloads/pin.ts";
 import { FakeCluster, NODES } from "../cluster/fake-cluster.ts";
 import { withCertificates } from "../cluster/fake-server.ts";
 import { testContext } from "../commands/context.ts";

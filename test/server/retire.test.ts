@@ -2,7 +2,7 @@
 import { rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { retireMachines } from "../../commands/server/retire.ts";
+import { retireMachines } from "../../commands/machines/retire.ts";
 import { FakeCluster, NODES } from "../cluster/fake-cluster.ts";
 import { failure, withCertificates } from "../cluster/fake-server.ts";
 import { snapshotIn, temporaryFolder, testContext } from "../commands/context.ts";

@@ -1,7 +1,7 @@
 /** What `talosctl` prints, as its source has it (siderolabs/talos v1.13.9), read into facts. */
 import { describe, expect, it } from "vitest";
-import { parseMachineConfig } from "../../cluster/machine-config.ts";
-import { parseEtcdStatus, parseMembers, parseMounts, parseVersions } from "../../cluster/talos.ts";
+import { parseMachineConfig } from "../../cluster/talos/machine-config.ts";
+import { parseEtcdStatus, parseMembers, parseMounts, parseVersions } from "../../cluster/talos/output.ts";
 import { machineConfigText } from "./samples.ts";
 
 const VERSION = `Client:

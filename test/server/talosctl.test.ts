@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { Talosctl } from "../../commands/talos.ts";
+import { Talosctl } from "../../cluster/talos/talosctl.ts";
 import { withCleanup } from "../cluster/cleanup.ts";
 import { temporaryFolder } from "../commands/context.ts";
 import { FakeTalosctl } from "./fake-talosctl.ts";

@@ -2,8 +2,8 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import type { Refusal } from "../../commands/context.ts";
-import { settleTokens } from "../../commands/server/settle-tokens.ts";
+import type { Refusal } from "../../commands/runtime/context.ts";
+import { settleTokens } from "../../commands/endpoint/settle-tokens.ts";
 import { FakeCluster, PODS } from "../cluster/fake-cluster.ts";
 import { ok, withCertificates } from "../cluster/fake-server.ts";
 import { temporaryFolder, testContext } from "../commands/context.ts";

@@ -2,8 +2,8 @@
 import { chmodSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { Refusal } from "../../commands/context.ts";
-import { moveVolumes } from "../../commands/server/volumes/index.ts";
+import { Refusal } from "../../commands/runtime/context.ts";
+import { moveVolumes } from "../../commands/volumes/index.ts";
 import { withCleanup } from "../cluster/cleanup.ts";
 import { temporaryFolder, testContext, type TestContext } from "../commands/context.ts";
 import { CLAIMS, MemoryCluster, PODS, VOLUMES } from "./memory-cluster.ts";

@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import { parseDocument } from "yaml";
 import { issuerArgs, placeIssuer } from "../../analysis/server/issuers.ts";
-import { parseMachineConfig } from "../../cluster/machine-config.ts";
+import { parseMachineConfig } from "../../cluster/talos/machine-config.ts";
 import { ConfigMemory } from "../../lab/talos/config-memory.ts";
 import { diffOf, generateConfig, readConfig } from "../../lab/talos/config.ts";
 

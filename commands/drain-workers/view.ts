@@ -1,0 +1,61 @@
+/** What there is to drain and to end at this moment. */
+import type { AwsFacts, GroupFacts } from "../../analysis/aws.ts";
+import type { Inventory } from "../../analysis/inventory.ts";
+import { vpcsNamed } from "../../analysis/vpc/select.ts";
+import type { AwsSide } from "../../cluster/aws/side.ts";
+import { readInventory } from "../../cluster/inventory.ts";
+import { selectWorkers } from "../runtime/aws.ts";
+import type { Context } from "../runtime/context.ts";
+import type { Journal } from "../runtime/journal.ts";
+import type { EndingEntry, Subject } from "./termination-steps.ts";
+import type { DrainWorkersSpec } from "./index.ts";
+
+export interface Field {
+  readonly inventory: Inventory;
+  readonly aws: AwsFacts;
+  readonly vpcId: string;
+  /** Of the config. */
+  readonly groups: readonly GroupFacts[];
+  /** The workers; then instances that no Node stands for, and those that an earlier run has not seen the end of. */
+  readonly subjects: readonly Subject[];
+}
+
+export async function lookAround(
+  context: Context,
+  spec: DrainWorkersSpec,
+  aws: AwsSide,
+  journal: Journal<EndingEntry>,
+): Promise<Field> {
+  const [facts, inventory] = await Promise.all([aws.facts(), readInventory(context.api)]);
+  const { vpc, labels, apart } = spec;
+  const question = { vpc, labels, groups: apart?.from, clusterTag: spec.aws.clusterTag };
+  const found = selectWorkers(inventory, facts, question);
+  const subjects = new Map<string, Subject>();
+  const add = (subject: Subject): void => {
+    if (!subjects.has(subject.instance)) subjects.set(subject.instance, subject);
+  };
+  for (const { node, instance } of found.workers)
+    add({ node: node.name, nodeUid: node.uid, instance: instance.id, group: instance.group ?? "" });
+  if (spec.endInstances) {
+    for (const subject of unfinished(journal)) add(subject);
+    // Labels are told by Nodes only: with a filter nobody can say whether these are meant.
+    const nodeless = Object.keys(labels).length === 0 ? found.withoutNode : [];
+    for (const { id, group } of nodeless)
+      if (group !== null && spec.groups.includes(group))
+        add({ node: null, nodeUid: null, instance: id, group });
+  }
+  return {
+    inventory,
+    aws: facts,
+    vpcId: vpcsNamed(facts, vpc)[0]?.id ?? "",
+    groups: facts.groups.filter(({ name }) => spec.groups.includes(name)),
+    subjects: [...subjects.values()],
+  };
+}
+
+export function unfinished({ entries }: Journal<EndingEntry>): Subject[] {
+  const removed = new Set(entries.filter(({ step }) => step === "removed").map(({ instance }) => instance));
+  return entries
+    .filter(({ instance }) => !removed.has(instance))
+    .map(({ node, nodeUid, instance, group }) => ({ node, nodeUid, instance, group }));
+}

@@ -1,0 +1,123 @@
+/**
+ * Upgrades the control plane, one machine at a time, as kubeadm does it: `kubeadm upgrade plan` and `apply` on the first,
+ * `kubeadm upgrade node` on the others. Cannot be undone.
+ * Source: Kubernetes docs, Upgrading kubeadm clusters.
+ */
+import type { V1Node } from "@kubernetes/client-node";
+import { z } from "zod";
+import { judge } from "../../analysis/conditions/index.ts";
+import { etcdUpgradeFindings, skipsEtcd } from "../../analysis/etcd/upgrade.ts";
+import { blocks, describe, type Finding } from "../../analysis/finding.ts";
+import type { Inventory } from "../../analysis/inventory.ts";
+import { compareVersions } from "../../analysis/versions/versions.ts";
+import { setMark } from "../../cluster/actions.ts";
+import { readInventory } from "../../cluster/inventory.ts";
+import { readKubeadmConfig } from "../../cluster/kubeadm.ts";
+import { defineCommand, Refusal, type Context } from "../runtime/context.ts";
+import { FreshSnapshot, FreshSpec } from "../etcd/fresh-snapshot.ts";
+import { Machine, MachineSpec } from "./machine.ts";
+import { patiently } from "../../cluster/patience.ts";
+import { holdsSteadily, SteadySpec } from "../runtime/steady.ts";
+import { awaitRestartable, staticPodFindings } from "./health.ts";
+
+/** Annotation of the first machine's Node: how far `kubeadm upgrade apply` has come there, as `v1.35.4 begun` or `v1.35.4 done`. */
+const APPLY_MARK = "cluster-migration/kubeadm-upgrade-apply";
+
+const Spec = z.strictObject({
+  target: z.string(),
+  /** `apply` on the first machine of the control plane, `node` on the others. */
+  step: z.enum(["apply", "node"]),
+  nodes: z.array(z.string()).min(1),
+  machine: MachineSpec,
+  fresh: FreshSpec,
+  verify: SteadySpec,
+  acceptEtcdFrom: z.string().optional(),
+});
+
+export const upgradeControlPlane = defineCommand({
+  spec: Spec,
+  mutates: true,
+  run: async (context, spec) => {
+    const fresh = new FreshSnapshot(context, spec.fresh);
+    const inventory = await patiently(context, () => readInventory(context.api));
+    const path = judge(
+      { inventory },
+      { condition: "upgrade-path", with: { target: spec.target, skipEtcd: true } },
+    ).filter(blocks);
+    if (path.length > 0) throw new Refusal("the control plane was not touched", path);
+
+    const ran: Record<string, unknown> = {};
+    for (const node of spec.nodes) {
+      const machine = new Machine(context, spec.machine, node, spec.target);
+      await machine.settle();
+      // `kubeadm upgrade node` does nothing where nothing is to do, and only it can tell.
+      if (spec.step === "apply" && (await patiently(context, () => isApplied(context, spec, node)))) {
+        context.progress(`the control plane of ${node} is at ${spec.target} already`);
+        continue;
+      }
+      await demandEtcd(context, spec, node);
+      await fresh.demand();
+      await machine.installKubeadm();
+      if (spec.step === "apply") await machine.upgrade("plan");
+      // Again, because the installation can take minutes.
+      for (const warning of await demandEtcd(context, spec, node)) context.progress(describe(warning));
+      if (spec.step === "apply") {
+        await mark(context, node, `${spec.target} begun`);
+        await machine.upgrade("apply");
+        await mark(context, node, `${spec.target} done`);
+      } else {
+        await machine.upgrade("node");
+      }
+      ran[node] = machine.ran;
+      const { findings } = await holdsSteadily(context, spec.verify, async () => {
+        const now = await readWhenReady(context);
+        return [...versionFindings(now, spec.target, node), ...staticPodFindings(now, (one) => one === node)];
+      });
+      if (findings.length > 0)
+        throw new Refusal(`the control plane of ${node} is not at its target`, findings, { ran });
+    }
+    return {
+      summary: `control plane at ${spec.target}: ${spec.nodes.join(", ")}`,
+      seen: { from: inventory.cluster.serverVersion, ran },
+    };
+  },
+});
+
+/** Throws Refusal unless etcd is healthy and can take kubeadm's step on this machine. Returns the warnings. */
+async function demandEtcd(context: Context, spec: z.output<typeof Spec>, node: string): Promise<Finding[]> {
+  const [inventory, kubeadm] = await patiently(context, () =>
+    Promise.all([readInventory(context.api), readKubeadmConfig(context.api)]),
+  );
+  const answers = await awaitRestartable(context, node, spec.fresh.etcd, spec.verify);
+  if (skipsEtcd(spec.machine.kubeadmFlags?.[spec.step])) return [];
+  const findings = etcdUpgradeFindings({ inventory, kubeadm, answers }, spec.target, spec.acceptEtcdFrom);
+  if (!findings.some(blocks)) return findings;
+  throw new Refusal(`the control plane of ${node} was not touched`, findings, { etcd: answers });
+}
+
+const mark = (context: Context, node: string, value: string): Promise<void> =>
+  patiently(context, () => setMark(context.api, node, APPLY_MARK, value), 500);
+
+/**
+ * One that was begun here is done when it has ended with 0. Neither the API server's version nor kubeadm's ConfigMap tells: both are new
+ * before kube-proxy and CoreDNS are (cmd/kubeadm/app/cmd/upgrade/apply.go, order of the phases). Where none was begun, the cluster was at
+ * the target before, and is left as it is.
+ */
+async function isApplied(context: Context, spec: z.output<typeof Spec>, node: string): Promise<boolean> {
+  if (versionFindings(await readWhenReady(context), spec.target, node).length > 0) return false;
+  const { metadata } = await context.api.get<V1Node>(`/api/v1/nodes/${node}`);
+  const marked = metadata?.annotations?.[APPLY_MARK];
+  if (marked === `${spec.target} done`) return true;
+  if (marked === `${spec.target} begun`) return false;
+  const version = (await readKubeadmConfig(context.api))?.kubernetesVersion;
+  return version !== undefined && compareVersions(version, spec.target) === 0;
+}
+
+async function readWhenReady({ api }: Context): Promise<Inventory> {
+  await api.request("/readyz");
+  return await readInventory(api);
+}
+
+/** `upgrade node` installs the version in kubeadm's ConfigMap (cmd/kubeadm/app/cmd/upgrade/node.go), so its exit status is no proof. */
+const versionFindings = (inventory: Inventory, version: string, node: string): readonly Finding[] =>
+  judge({ inventory }, { condition: "control-plane-version", with: { nodes: [node], version } });

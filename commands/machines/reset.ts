@@ -1,0 +1,109 @@
+/**
+ * Resets one machine and waits until it is off. Sources: siderolabs/talos v1.12 and v1.13, below internal/app/machined.
+ *
+ * - The call returns before the reset starts. If another sequence is running, such as an earlier reset, Talos only logs that
+ *   (internal/server/v1alpha1/v1alpha1_server.go, Reset). So exit status 0 proves nothing, and a second call is harmless.
+ * - Pods stop first and the Talos API last. The wipe follows, unseen (pkg/runtime/v1alpha1/v1alpha1_sequencer.go, Reset).
+ * - If leaving etcd or the wipe fails, the machine reboots (main.go, handle). So silence does not prove that it has left etcd.
+ */
+import type { V1Node } from "@kubernetes/client-node";
+import { RESET_AT } from "../../analysis/conditions/server/volumes.ts";
+import { hold, type Finding } from "../../analysis/finding.ts";
+import { deleteNode, setMark } from "../../cluster/actions.ts";
+import { Refusal, type Context } from "../runtime/context.ts";
+import { patiently } from "../../cluster/patience.ts";
+import { holdsSteadily, type SteadySpec } from "../runtime/steady.ts";
+import { Talosctl, TalosError, type TalosAccess } from "../../cluster/talos/talosctl.ts";
+import type { MachineRef } from "../../cluster/talos/machines.ts";
+
+/** With labels Talos wipes only these partitions. Without them it wipes the whole system disk. */
+const FLAGS = [
+  "--reboot=false",
+  "--wait=false",
+  "--system-labels-to-wipe=STATE",
+  "--system-labels-to-wipe=EPHEMERAL",
+];
+
+export class MachineReset {
+  readonly #context: Context;
+  readonly #talos: Talosctl;
+  readonly #machine: MachineRef;
+  readonly #stays: string;
+
+  /** @param stays  address of the control plane that stays. Calls to a worker go through it. */
+  constructor(context: Context, access: TalosAccess, machine: MachineRef, stays: string) {
+    this.#context = context;
+    this.#talos = new Talosctl({ ...access, controlPlanes: [stays] }, { signal: context.signal });
+    this.#machine = machine;
+    this.#stays = stays;
+  }
+
+  async answers(address = this.#machine.address): Promise<boolean> {
+    return (await this.#talos.look(["version"], address)) !== null;
+  }
+
+  node(): Promise<V1Node | null> {
+    return patiently(this.#context, () =>
+      this.#context.api.find<V1Node>(`/api/v1/nodes/${this.#machine.node}`),
+    );
+  }
+
+  /** Records on the Node that the machine may be silent from now on. */
+  async mark(): Promise<void> {
+    const { api, now } = this.#context;
+    if ((await this.node()) === null) return;
+    await patiently(this.#context, () => setMark(api, this.#machine.node, RESET_AT, now().toISOString()));
+  }
+
+  /** In a graceful reset a control plane leaves etcd after its pods have stopped. */
+  async start({ graceful }: { readonly graceful: boolean }): Promise<void> {
+    try {
+      await this.#talos.run(["reset", `--graceful=${graceful}`, ...FLAGS], this.#machine.address);
+    } catch (error) {
+      // The reset of an interrupted run may have switched it off just now.
+      if (!(error instanceof TalosError) || (await this.answers())) throw error;
+    }
+  }
+
+  /**
+   * Waits until the machine is off, then deletes its Node.
+   * @param more  checked once the machine is silent
+   * @throws Refusal after the time limit
+   */
+  async finish(steady: SteadySpec, more?: () => Promise<readonly Finding[]>): Promise<void> {
+    const { findings } = await holdsSteadily(this.#context, steady, async () => {
+      if (await this.answers()) return [this.unfinished("still answers on port 50000")];
+      // A broken network or an expired talosconfig makes every machine look off.
+      if (!(await this.answers(this.#stays)))
+        return [this.unfinished(`may still run: talosctl cannot reach ${this.#stays} either`)];
+      return (await more?.()) ?? [];
+    });
+    if (findings.length > 0)
+      throw new Refusal(
+        `the reset of ${this.#machine.node} has not finished; its Node was not deleted`,
+        findings,
+      );
+    await this.#deleteNode();
+  }
+
+  unfinished(message: string): Finding {
+    const { address } = this.#machine;
+    return hold(
+      "RESET-UNFINISHED",
+      `machine ${address}`,
+      message,
+      "talosctl returns before a reset starts, and the reset can still fail",
+      `read talosctl --nodes ${address} dmesg or the machine's console, then run pulumi up again. Keep the machine on while it is a member of etcd`,
+    );
+  }
+
+  /** Deletes by UID, because a new Node may have the same name. */
+  async #deleteNode(): Promise<void> {
+    const { api, document, progress } = this.#context;
+    const { node: name } = this.#machine;
+    const uid = (await this.node())?.metadata?.uid;
+    if (uid === undefined || (document.bound.nodes[name] ?? uid) !== uid) return;
+    await patiently(this.#context, () => deleteNode(api, { name, uid }));
+    progress(`node/${name} deleted`);
+  }
+}
