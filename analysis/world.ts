@@ -1,9 +1,7 @@
 /** What a condition looks at, and what it says. */
-import type { z } from "zod";
 import type { AwsFacts, DnsAnswer, InterfaceFacts, NamedFacts, TenantFacts } from "./aws.ts";
 import type { EngineStep } from "./engine/steps.ts";
 import type { KubeadmFacts } from "./etcd/upgrade.ts";
-import type { Finding } from "./finding.ts";
 import type { Inventory } from "./inventory.ts";
 import type { Member } from "./etcd/quorum.ts";
 import type { LoadFacts, MachineConfigFacts, TalosFacts, TokenFacts } from "./server/facts.ts";
@@ -126,11 +124,6 @@ export const NO_INVENTORY: Inventory = {
   workloads: [],
 };
 
-/** Returned by a condition that was not given what it has to look at. Never the same as "it holds". */
-export const NOT_DECIDED = "not decided";
-
-export type Judgement = readonly Finding[] | typeof NOT_DECIDED;
-
 /** Parts of the world that are read only where something asks for them. */
 export type Need =
   | "apiServers"
@@ -150,21 +143,3 @@ export type Need =
   | "talos"
   | "tenants"
   | "tokens";
-
-export interface Condition<Params extends z.ZodType = z.ZodType> {
-  readonly params: Params;
-  /** What it looks at besides the inventory. */
-  readonly needs: readonly Need[];
-  /** Empty: it holds. */
-  readonly judge: (world: World, params: z.output<Params>) => Judgement;
-}
-
-export function condition<Params extends z.ZodType>(
-  params: Params,
-  judge: (world: World, params: z.output<Params>) => Judgement,
-  needs: readonly Need[] = [],
-): Condition<Params> {
-  return { params, needs, judge };
-}
-
-export const quoteList = (names: readonly string[]): string => names.map((name) => `'${name}'`).join(", ");

@@ -1,7 +1,7 @@
 /** Runs a program: no shell, its output to people line by line, its whole process group ended when time or signal says so. */
 import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
-import { throwIfStopped } from "../commands/runtime/context.ts";
+import { throwIfStopped } from "./interrupt.ts";
 
 export interface ProcessOptions {
   readonly signal: AbortSignal;

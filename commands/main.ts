@@ -8,11 +8,12 @@ import { describe, type Finding } from "../analysis/finding.ts";
 import { ConnectError, openCluster, unreachable } from "../cluster/connect.ts";
 import { parseStrict } from "../config/problems.ts";
 import { COMMANDS } from "./registry.ts";
-import { Interrupted, Refusal } from "./runtime/context.ts";
+import { Interrupted } from "../cluster/interrupt.ts";
+import { Refusal } from "./runtime/context.ts";
 import { DocumentSchema, type CommandDocument } from "../analysis/documents/command.ts";
 import { writeEvidence, type EvidenceBody } from "./runtime/evidence.ts";
 import { run } from "./runtime/run.ts";
-import { awayFor } from "./runtime/steady.ts";
+import { awayFor } from "../cluster/patience.ts";
 import { stopSignal } from "./runtime/stop.ts";
 
 const EXIT = { done: 0, refused: 1, failed: 1, interrupted: 75 } as const;

@@ -9,7 +9,7 @@ import { needsOf, type Requirement } from "../analysis/conditions/index.ts";
 import type { Need, World } from "../analysis/world.ts";
 import type { StageRecord } from "../analysis/documents/record.ts";
 import type { CommandDocument } from "../analysis/documents/command.ts";
-import type { SteadySpec } from "../commands/runtime/steady.ts";
+import type { SteadySpec } from "../analysis/documents/steady.ts";
 import { ClusterCommand } from "../components/cluster-command.ts";
 import { MigrationRecord } from "../components/migration-record.ts";
 import type { ClusterConfig } from "../config/stack.ts";

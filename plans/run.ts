@@ -13,7 +13,7 @@ import { readKubeadmConfig } from "../cluster/kubeadm.ts";
 import type { StageRecord } from "../analysis/documents/record.ts";
 import { readRecord } from "../cluster/record.ts";
 import { passes, patiently } from "../cluster/patience.ts";
-import { awayFor } from "../commands/runtime/steady.ts";
+import { awayFor } from "../cluster/patience.ts";
 import { PulumiCli, type StackEngine } from "../cluster/pulumi.ts";
 import { readServerWorld } from "../cluster/talos/reads.ts";
 import { outFindings } from "../config/files.ts";

@@ -3,7 +3,7 @@ import { nodeEmpty } from "../conditions/drains.ts";
 import { endingTargetFindings } from "../traffic/terminating-targets.ts";
 import { hold } from "../finding.ts";
 import { placesKnown } from "../vpc/select.ts";
-import { NOT_DECIDED } from "../world.ts";
+import { NOT_DECIDED } from "../conditions/condition.ts";
 import { serviceEndFindings } from "../traffic/service-gaps.ts";
 import { check, type Check } from "./check.ts";
 

@@ -2,7 +2,7 @@
 import { z } from "zod";
 import { contains, parseRange } from "../vpc/ranges.ts";
 import type { SecurityGroupFacts } from "../aws.ts";
-import { condition, NOT_DECIDED } from "../world.ts";
+import { condition, NOT_DECIDED } from "./condition.ts";
 
 /** The kubeconfig names no address in these ranges: machines there are to go, and the program would be cut off half-way. */
 export const apiStays = condition(

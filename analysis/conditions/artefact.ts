@@ -12,7 +12,8 @@ import {
 import type { Finding } from "../finding.ts";
 import { checkRunbook } from "../artefacts/runbook-check.ts";
 import { checkSkewDocument } from "../artefacts/skew-template.ts";
-import { condition, NOT_DECIDED, type Artefact } from "../world.ts";
+import { condition, NOT_DECIDED } from "./condition.ts";
+import type { Artefact } from "../world.ts";
 
 /** What one artefact has to fit. */
 export const Expectation = z.discriminatedUnion("name", [

@@ -6,7 +6,7 @@ import { classifyPods, drainFindings, podKey, type DrainBuckets } from "../drain
 import type { Finding } from "../finding.ts";
 import type { Inventory, PodFacts } from "../inventory.ts";
 import { webhookFindings } from "../traffic/webhooks.ts";
-import { condition } from "../world.ts";
+import { condition } from "./condition.ts";
 
 const Drained = z.strictObject({ nodes: z.array(z.string()), acknowledge: z.array(z.string()) });
 

@@ -1,7 +1,7 @@
 /** Conditions on etcd. */
 import { z } from "zod";
 import type { Finding } from "../finding.ts";
-import { condition, NOT_DECIDED } from "../world.ts";
+import { condition, NOT_DECIDED } from "./condition.ts";
 
 /** etcdctl tells an endpoint as it was given it, with a scheme or without. */
 const plain = (endpoint: string): string => endpoint.replace(/^https?:\/\//, "").replace(/\/$/, "");

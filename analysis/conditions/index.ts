@@ -67,7 +67,8 @@ import {
   workersEmpty,
 } from "./vpc/workers.ts";
 import { budgetPresent, budgetsHealthy, namespaceOwn, workloadReady, workloadsReady } from "./workloads.ts";
-import { NOT_DECIDED, type Condition, type Need, type World } from "../world.ts";
+import { NOT_DECIDED, type Condition } from "./condition.ts";
+import type { Need, World } from "../world.ts";
 
 export const CONDITIONS = {
   "api-clients": apiClients,

@@ -8,7 +8,7 @@ import { quorumFindings } from "../etcd/quorum.ts";
 import { instanceIdOf, placesKnown, vpcsNamed } from "../vpc/select.ts";
 import { drainAllowed } from "./drains.ts";
 import { vpcFindings } from "./vpc/selection.ts";
-import { condition, NOT_DECIDED } from "../world.ts";
+import { condition, NOT_DECIDED } from "./condition.ts";
 
 const Voters = z.number().int().min(1);
 

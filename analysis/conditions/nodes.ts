@@ -4,7 +4,8 @@ import type { Finding } from "../finding.ts";
 import type { NodeFacts } from "../inventory.ts";
 import { nearest } from "../support/suggest.ts";
 import { compareVersions, readVersion } from "../versions/versions.ts";
-import { condition, quoteList } from "../world.ts";
+import { condition } from "./condition.ts";
+import { quoteList } from "../support/text.ts";
 
 const Nodes = z.strictObject({ nodes: z.array(z.string()) });
 

@@ -2,7 +2,7 @@
 import type { Finding } from "../finding.ts";
 import type { Inventory, PodFacts, ServiceFacts } from "../inventory.ts";
 import { nearest } from "../support/suggest.ts";
-import { NOT_DECIDED } from "../world.ts";
+import { NOT_DECIDED } from "./condition.ts";
 
 /** Judges a Service that is there; its absence is a finding of its own. */
 export function onService(

@@ -6,7 +6,7 @@ import type { Inventory } from "../inventory.ts";
 import { checkComponents } from "../versions/skew.ts";
 import { checkUpgradePath } from "../versions/upgrade-path.ts";
 import { atLeast, compareVersions, readVersion } from "../versions/versions.ts";
-import { condition, NOT_DECIDED } from "../world.ts";
+import { condition, NOT_DECIDED } from "./condition.ts";
 
 /** The target is one step away, no kubelet would fall out of its window, and etcd can follow. */
 export const upgradePath = condition(

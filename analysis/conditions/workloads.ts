@@ -2,7 +2,7 @@
 import { z } from "zod";
 import { desiredHealthy } from "../budgets/budgets.ts";
 import type { Finding } from "../finding.ts";
-import { condition, NOT_DECIDED } from "../world.ts";
+import { condition, NOT_DECIDED } from "./condition.ts";
 
 /** Annotation on the namespace of the drill: without it a namespace is somebody else's. */
 export const OWN_NAMESPACE = { key: "cluster-migration/made-for", value: "drill" } as const;

@@ -19,3 +19,10 @@ export function plainHost(text: string): string {
   const url = plain.includes(":") ? `http://[${plain}]` : `http://${plain}`;
   return /^[\d.]+$|:/.test(plain) ? (hostOf(url) ?? plain) : plain;
 }
+
+/** A DNS name in the form in which names are compared: lower case, no final dot. */
+export const plainName = (name: string): string => name.toLowerCase().replace(/\.$/, "");
+
+/** An etcd endpoint as `host:port`. */
+export const plainEndpoint = (endpoint: string): string =>
+  endpoint.replace(/^https?:\/\//, "").replace(/\/$/, "");

@@ -1,8 +1,7 @@
 /** One machine of the old or new place, as the commands on it take it. */
 import { connect } from "node:net";
 import { z } from "zod";
-import { expandHome } from "../connect.ts";
-import type { Context } from "../../commands/runtime/context.ts";
+import { expandHome, type Access } from "../connect.ts";
 import { runProcess } from "../process.ts";
 
 export const MachineRef = z.strictObject({
@@ -35,7 +34,7 @@ export async function listens(address: string, port: number): Promise<boolean> {
 
 /** This very API server says that it is ready, whatever its name leads to. */
 export async function isReadyAt(
-  context: Context,
+  context: { readonly signal: AbortSignal; readonly document: { readonly cluster: Access } },
   address: string,
   { name, port }: ApiPlace,
 ): Promise<boolean> {

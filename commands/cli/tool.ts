@@ -1,7 +1,7 @@
 /** The frame of what people run by hand: options, `--help`, exit status. */
 import { describe } from "../../analysis/finding.ts";
 import { ConnectError } from "../../cluster/connect.ts";
-import { Interrupted } from "../runtime/context.ts";
+import { Interrupted } from "../../cluster/interrupt.ts";
 
 /**
  * @param help   printed for `--help`, and after what is wrong with the options

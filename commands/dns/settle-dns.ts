@@ -21,7 +21,8 @@ import { askDns, DnsAccess } from "../../cluster/dns.ts";
 import { withAws } from "../runtime/aws.ts";
 import { defineCommand, Refusal, type Context, type Outcome } from "../runtime/context.ts";
 import { patiently } from "../../cluster/patience.ts";
-import { holdsSteadily, SteadySpec } from "../runtime/steady.ts";
+import { holdsSteadily } from "../runtime/steady.ts";
+import { SteadySpec } from "../../analysis/documents/steady.ts";
 import { TtlClock } from "./ttl-clock.ts";
 
 const Spec = z.strictObject({

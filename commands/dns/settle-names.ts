@@ -7,7 +7,8 @@ import { judge } from "../../analysis/conditions/index.ts";
 import { NO_INVENTORY } from "../../analysis/world.ts";
 import { askDns, DnsAccess } from "../../cluster/dns.ts";
 import { defineCommand, Refusal } from "../runtime/context.ts";
-import { holdsSteadily, SteadySpec } from "../runtime/steady.ts";
+import { holdsSteadily } from "../runtime/steady.ts";
+import { SteadySpec } from "../../analysis/documents/steady.ts";
 import { TtlClock } from "./ttl-clock.ts";
 
 const Spec = z.strictObject({

@@ -5,7 +5,8 @@ import type { MachineConfigFacts } from "../../analysis/server/facts.ts";
 import { endpointPatch } from "../../analysis/server/issuers.ts";
 import type { MachineConfigs } from "../../cluster/talos/machine-config.ts";
 import { Refusal, type Context } from "../runtime/context.ts";
-import { holdsSteadily, type SteadySpec } from "../runtime/steady.ts";
+import { holdsSteadily } from "../runtime/steady.ts";
+import type { SteadySpec } from "../../analysis/documents/steady.ts";
 import { TalosError, type Talosctl } from "../../cluster/talos/talosctl.ts";
 
 interface Timing {

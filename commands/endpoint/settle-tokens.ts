@@ -8,7 +8,8 @@ import { ALLOW_RESTART, RENEWAL_RULE } from "../../analysis/server/token-life.ts
 import { readInventory } from "../../cluster/inventory.ts";
 import { defineCommand, Refusal, type Context, type Outcome } from "../runtime/context.ts";
 import { patiently } from "../../cluster/patience.ts";
-import { holdsSteadily, SteadySpec } from "../runtime/steady.ts";
+import { holdsSteadily } from "../runtime/steady.ts";
+import { SteadySpec } from "../../analysis/documents/steady.ts";
 import { TalosAccess, Talosctl } from "../../cluster/talos/talosctl.ts";
 import { restartOwners } from "../workloads/restart.ts";
 import { readTokens, type PodToken } from "../../cluster/talos/tokens.ts";

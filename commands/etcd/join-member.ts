@@ -12,7 +12,8 @@ import { expandHome } from "../../cluster/connect.ts";
 import { defineCommand, Refusal, type Context } from "../runtime/context.ts";
 import { EtcdAccess, EtcdTool, readEtcd } from "../../cluster/etcd/tool.ts";
 import { patiently } from "../../cluster/patience.ts";
-import { holdsSteadily, SteadySpec } from "../runtime/steady.ts";
+import { holdsSteadily } from "../runtime/steady.ts";
+import { SteadySpec } from "../../analysis/documents/steady.ts";
 import { TalosAccess, Talosctl, TalosError } from "../../cluster/talos/talosctl.ts";
 import { ApiPlace, isReadyAt, MachineRef } from "../../cluster/talos/machines.ts";
 

@@ -11,7 +11,8 @@ import { defineCommand, Refusal, type Context, type Outcome } from "../runtime/c
 import { EtcdAccess, EtcdTool, readEtcd } from "../../cluster/etcd/tool.ts";
 import { FreshSnapshot, FreshSpec } from "./fresh-snapshot.ts";
 import { patiently } from "../../cluster/patience.ts";
-import { holdsSteadily, SteadySpec } from "../runtime/steady.ts";
+import { holdsSteadily } from "../runtime/steady.ts";
+import { SteadySpec } from "../../analysis/documents/steady.ts";
 import { TalosAccess, Talosctl } from "../../cluster/talos/talosctl.ts";
 import { ApiPlace, MachineRef } from "../../cluster/talos/machines.ts";
 import { MachineReset } from "../machines/reset.ts";

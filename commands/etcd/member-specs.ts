@@ -4,7 +4,7 @@ import { MemberGroups } from "../../analysis/etcd/machines.ts";
 import { AwsAccess } from "../../cluster/aws/access.ts";
 import { EtcdAccess } from "../../cluster/etcd/tool.ts";
 import { FreshSpec } from "./fresh-snapshot.ts";
-import { SteadySpec } from "../runtime/steady.ts";
+import { SteadySpec } from "../../analysis/documents/steady.ts";
 
 /** One member: its Auto Scaling groups, each of one instance, and the volume with its data. */
 const Member = z.strictObject({

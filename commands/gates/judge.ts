@@ -13,7 +13,8 @@ import { OutsideAccess, readOutside } from "../../cluster/outside.ts";
 import { defineCommand, Refusal, type CommandDefinition, type Context } from "../runtime/context.ts";
 import { EtcdAccess, EtcdTool, readEtcd } from "../../cluster/etcd/tool.ts";
 import { readServerWorld, ServerReads } from "../../cluster/talos/reads.ts";
-import { holdsSteadily, SteadySpec } from "../runtime/steady.ts";
+import { holdsSteadily } from "../runtime/steady.ts";
+import { SteadySpec } from "../../analysis/documents/steady.ts";
 
 const Spec = z.strictObject({
   requirements: z.array(

@@ -5,9 +5,11 @@ import { hold, type Finding } from "../../analysis/finding.ts";
 import type { Inventory } from "../../analysis/inventory.ts";
 import type { EtcdEndpointStatus } from "../../cluster/etcd/output.ts";
 import { readInventory } from "../../cluster/inventory.ts";
-import { Refusal, throwIfStopped, type Context } from "../runtime/context.ts";
+import { Refusal, type Context } from "../runtime/context.ts";
+import { throwIfStopped } from "../../cluster/interrupt.ts";
 import { EtcdTool, type EtcdAccess } from "../../cluster/etcd/tool.ts";
-import { holdsSteadily, type SteadySpec } from "../runtime/steady.ts";
+import { holdsSteadily } from "../runtime/steady.ts";
+import type { SteadySpec } from "../../analysis/documents/steady.ts";
 
 const COMPONENTS = ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"];
 

@@ -1,7 +1,8 @@
 /** Runs commands on a node's machine, by the config's `exec` prefix (ssh, a session manager, a lab's stand-in). */
 import { z } from "zod";
 import { KubeadmFlags } from "../../config/upgrade.ts";
-import { pause, Refusal, type Context } from "../runtime/context.ts";
+import { pause } from "../../cluster/interrupt.ts";
+import { Refusal, type Context } from "../runtime/context.ts";
 import { patiently } from "../../cluster/patience.ts";
 import { ProcessError, runProcess } from "../../cluster/process.ts";
 import { awaitLeftOver, runWhole, type WholeOptions } from "./whole-process.ts";

@@ -17,7 +17,8 @@ import { defineCommand, Refusal, type Context } from "../runtime/context.ts";
 import { FreshSnapshot, FreshSpec } from "../etcd/fresh-snapshot.ts";
 import { Machine, MachineSpec } from "./machine.ts";
 import { patiently } from "../../cluster/patience.ts";
-import { holdsSteadily, SteadySpec } from "../runtime/steady.ts";
+import { holdsSteadily } from "../runtime/steady.ts";
+import { SteadySpec } from "../../analysis/documents/steady.ts";
 import { awaitRestartable, staticPodFindings } from "./health.ts";
 
 /** Annotation of the first machine's Node: how far `kubeadm upgrade apply` has come there, as `v1.35.4 begun` or `v1.35.4 done`. */

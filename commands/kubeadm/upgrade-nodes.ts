@@ -12,7 +12,8 @@ import { drainNodes, DrainSpec } from "../drain/index.ts";
 import { FreshSnapshot, FreshSpec } from "../etcd/fresh-snapshot.ts";
 import { Machine, MachineSpec } from "./machine.ts";
 import { patiently } from "../../cluster/patience.ts";
-import { holdsSteadily, SteadySpec, type SteadyResult } from "../runtime/steady.ts";
+import { holdsSteadily, type SteadyResult } from "../runtime/steady.ts";
+import { SteadySpec } from "../../analysis/documents/steady.ts";
 import { awaitRestartable, staticPodFindings } from "./health.ts";
 
 /**

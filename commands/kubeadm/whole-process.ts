@@ -8,7 +8,7 @@ import { appendFile, mkdir, open, readFile, rm, stat } from "node:fs/promises";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { lives } from "../../cluster/pid.ts";
-import { pause, throwIfStopped } from "../runtime/context.ts";
+import { pause, throwIfStopped } from "../../cluster/interrupt.ts";
 import { writeWhole } from "../runtime/files.ts";
 import { ProcessError } from "../../cluster/process.ts";
 

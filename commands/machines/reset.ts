@@ -12,7 +12,8 @@ import { hold, type Finding } from "../../analysis/finding.ts";
 import { deleteNode, setMark } from "../../cluster/actions.ts";
 import { Refusal, type Context } from "../runtime/context.ts";
 import { patiently } from "../../cluster/patience.ts";
-import { holdsSteadily, type SteadySpec } from "../runtime/steady.ts";
+import { holdsSteadily } from "../runtime/steady.ts";
+import type { SteadySpec } from "../../analysis/documents/steady.ts";
 import { Talosctl, TalosError, type TalosAccess } from "../../cluster/talos/talosctl.ts";
 import type { MachineRef } from "../../cluster/talos/machines.ts";
 

@@ -4,7 +4,7 @@ import { RESET_AT } from "../../analysis/conditions/server/volumes.ts";
 import { refuse } from "../../analysis/finding.ts";
 import { defineCommand, Refusal } from "../runtime/context.ts";
 import { FreshSnapshot, FreshSpec } from "../etcd/fresh-snapshot.ts";
-import { SteadySpec } from "../runtime/steady.ts";
+import { SteadySpec } from "../../analysis/documents/steady.ts";
 import { TalosAccess } from "../../cluster/talos/talosctl.ts";
 import { MachineRef } from "../../cluster/talos/machines.ts";
 import { MachineReset } from "./reset.ts";

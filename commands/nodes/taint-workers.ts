@@ -22,7 +22,8 @@ import { nodeFacts, readInventory } from "../../cluster/inventory.ts";
 import { sideBySide } from "../../cluster/side-by-side.ts";
 import { setTaint, type TaintResult } from "../../cluster/taints.ts";
 import { selectWorkers, withAws } from "../runtime/aws.ts";
-import { defineCommand, pause, Refusal, throwIfStopped, type Context, type Outcome } from "../runtime/context.ts";
+import { defineCommand, Refusal, type Context, type Outcome } from "../runtime/context.ts";
+import { pause, throwIfStopped } from "../../cluster/interrupt.ts";
 import { patiently } from "../../cluster/patience.ts";
 
 const Spec = z.strictObject({

@@ -5,7 +5,7 @@ import { parseArgs } from "node:util";
 import type { PendingCreate } from "../../analysis/recovery/state.ts";
 import type { Candidate } from "../../analysis/recovery/verdict.ts";
 import type { StackConfig } from "../../config/stack.ts";
-import { pause } from "../runtime/context.ts";
+import { pause } from "../../cluster/interrupt.ts";
 import { writeWhole } from "../runtime/files.ts";
 import { accessOf, configOf } from "../cli/stack-config.ts";
 import { stopSignal } from "../runtime/stop.ts";

@@ -58,31 +58,3 @@ export class Refusal extends Error {
     this.seen = seen;
   }
 }
-
-/** Stopped from outside; what was done so far is in the evidence, and the same command goes on from there. */
-export class Interrupted extends Error {
-  constructor(reason: string) {
-    super(`${reason}; run the same \`pulumi up\` again to go on from here`);
-    this.name = "Interrupted";
-  }
-}
-
-export function throwIfStopped(signal: AbortSignal): void {
-  if (signal.aborted)
-    throw new Interrupted(signal.reason instanceof Error ? signal.reason.message : "stopped");
-}
-
-/** Waits, or throws Interrupted as soon as the signal fires. */
-export async function pause(milliseconds: number, signal: AbortSignal): Promise<void> {
-  throwIfStopped(signal);
-  await new Promise<void>((resolve) => {
-    const done = (): void => {
-      clearTimeout(timer);
-      signal.removeEventListener("abort", done);
-      resolve();
-    };
-    const timer = setTimeout(done, milliseconds);
-    signal.addEventListener("abort", done, { once: true });
-  });
-  throwIfStopped(signal);
-}

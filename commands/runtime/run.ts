@@ -5,14 +5,8 @@ import { describe, type Finding } from "../../analysis/finding.ts";
 import type { Api } from "../../cluster/api.ts";
 import { acquireLease, type Held } from "../../cluster/lease.ts";
 import { parseStrict } from "../../config/problems.ts";
-import {
-  pause,
-  Refusal,
-  throwIfStopped,
-  type CommandDefinition,
-  type Context,
-  type Outcome,
-} from "./context.ts";
+import { pause, throwIfStopped } from "../../cluster/interrupt.ts";
+import { Refusal, type CommandDefinition, type Context, type Outcome } from "./context.ts";
 import { INPUT_VARIABLE, type CommandDocument } from "../../analysis/documents/command.ts";
 import { sha256, writeWhole } from "./files.ts";
 import { identityFindings } from "./identity.ts";

@@ -1,17 +1,9 @@
 /** Believes in a condition when it held several times in a row, and gives up after a time limit with the last reasons. */
 import type { Finding } from "../../analysis/finding.ts";
-import { ApiError, UnreachableError } from "../../cluster/api.ts";
-import { ConnectError, unreachable } from "../../cluster/connect.ts";
-import { pause, type Context } from "./context.ts";
-import { z } from "zod";
-
-export const SteadySpec = z.strictObject({
-  /** Successes in a row. */
-  successes: z.number().int().min(1),
-  intervalSeconds: z.number().nonnegative(),
-  timeoutSeconds: z.number().positive(),
-});
-export type SteadySpec = z.output<typeof SteadySpec>;
+import { awayFor } from "../../cluster/patience.ts";
+import { pause } from "../../cluster/interrupt.ts";
+import type { Context } from "./context.ts";
+import type { SteadySpec } from "../../analysis/documents/steady.ts";
 
 export interface SteadyResult {
   /** Empty when it held. */
@@ -53,24 +45,4 @@ async function lookOrAway(look: () => Promise<readonly Finding[]>): Promise<read
     if (finding === undefined) throw error;
     return [finding];
   }
-}
-
-/** Undefined where time will not mend it. */
-export function awayFor(error: unknown): Finding | undefined {
-  // AWS that does not answer, or has too much to do.
-  if (error instanceof ConnectError) return error.finding.severity === "hold" ? error.finding : undefined;
-  return error instanceof UnreachableError ? unreachable(error) : notReady(error);
-}
-
-/** While it starts, and while its etcd has no leader, an API server answers 5xx; 429 when it has too much to do. */
-function notReady(error: unknown): Finding | undefined {
-  if (!(error instanceof ApiError) || (error.status < 500 && error.status !== 429)) return undefined;
-  return {
-    code: "CLUSTER-NOT-READY",
-    severity: "hold",
-    subject: "API server",
-    message: error.message,
-    rule: "nothing counts as seen before the API server can say it",
-    repair: "look at its log and at `kubectl get --raw '/readyz?verbose'`",
-  };
 }

@@ -14,7 +14,8 @@ import { AwsError } from "../../cluster/aws/error.ts";
 import type { AwsSide } from "../../cluster/aws/side.ts";
 import { nodeFacts, podFacts } from "../../cluster/inventory.ts";
 import { inServiceOf, targetGroupNamed, withAws } from "../runtime/aws.ts";
-import { defineCommand, pause, Refusal, type Context, type Outcome } from "../runtime/context.ts";
+import { defineCommand, Refusal, type Context, type Outcome } from "../runtime/context.ts";
+import { pause } from "../../cluster/interrupt.ts";
 import { patiently } from "../../cluster/patience.ts";
 
 const Spec = z.strictObject({

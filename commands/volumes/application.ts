@@ -3,7 +3,8 @@ import type { V1Pod } from "@kubernetes/client-node";
 import { refuse, type Finding } from "../../analysis/finding.ts";
 import { COPY_LABEL } from "../../analysis/server/volumes.ts";
 import { Refusal, type Context } from "../runtime/context.ts";
-import { holdsSteadily, type SteadySpec } from "../runtime/steady.ts";
+import { holdsSteadily } from "../runtime/steady.ts";
+import type { SteadySpec } from "../../analysis/documents/steady.ts";
 import { workloadPath } from "../workloads/restart.ts";
 
 /** On the workload, while it is stopped: how many pods it had, and since when (ISO 8601). */

@@ -1,7 +1,8 @@
 /** Deletes what others may hold on to: the application is stopped meanwhile, so nobody waits for it without an end. */
 import type { KubernetesObject } from "@kubernetes/client-node";
 import { Refusal, type Context } from "../runtime/context.ts";
-import { holdsSteadily, type SteadySpec } from "../runtime/steady.ts";
+import { holdsSteadily } from "../runtime/steady.ts";
+import type { SteadySpec } from "../../analysis/documents/steady.ts";
 import { notMoved } from "./findings.ts";
 
 const LOOK_SECONDS = 0.3;

@@ -7,7 +7,7 @@ import { z } from "zod";
 import { checksumList } from "../../analysis/server/manifest.ts";
 import { defineCommand, type Context } from "../runtime/context.ts";
 import { patiently } from "../../cluster/patience.ts";
-import { SteadySpec } from "../runtime/steady.ts";
+import { SteadySpec } from "../../analysis/documents/steady.ts";
 import { Application } from "./application.ts";
 import { Claim } from "./claim.ts";
 import { Copy } from "./copy.ts";

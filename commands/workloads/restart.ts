@@ -8,7 +8,8 @@ import { applicationOf } from "../../analysis/server/applications.ts";
 import type { Api } from "../../cluster/api.ts";
 import { readInventory } from "../../cluster/inventory.ts";
 import { defineCommand, Refusal, type Context } from "../runtime/context.ts";
-import { holdsSteadily, SteadySpec } from "../runtime/steady.ts";
+import { holdsSteadily } from "../runtime/steady.ts";
+import { SteadySpec } from "../../analysis/documents/steady.ts";
 
 /** Paths of the kinds that restart by their own strategy. */
 const KINDS: Readonly<Record<string, string>> = {

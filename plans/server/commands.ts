@@ -1,6 +1,6 @@
 /** What runs at each stage of the plan `server`, forward and on the way back. */
 import type { IssuerPlace } from "../../analysis/server/issuers.ts";
-import type { SteadySpec } from "../../commands/runtime/steady.ts";
+import type { SteadySpec } from "../../analysis/documents/steady.ts";
 import type { MachineRef } from "../../cluster/talos/machines.ts";
 import type { StageFrame } from "../frame.ts";
 import type { Settings } from "./settings.ts";

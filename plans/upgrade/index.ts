@@ -5,7 +5,7 @@ import { addedLoad, loadText } from "../../analysis/drain/load.ts";
 import { forecastText } from "../../analysis/drain/forecast-text.ts";
 import { STAGE_LABEL } from "../../analysis/artefacts/rollout.ts";
 import type { Inventory } from "../../analysis/inventory.ts";
-import type { SteadySpec } from "../../commands/runtime/steady.ts";
+import type { SteadySpec } from "../../analysis/documents/steady.ts";
 import type { UpgradeConfig } from "../../config/upgrade.ts";
 import { BudgetedWorkload } from "../../components/budgeted-workload.ts";
 import { NodeLabels } from "../../components/node-labels.ts";

@@ -1,6 +1,6 @@
 /** Drains of workers that are refused, cut short, or meet an AWS that is not well. */
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { Interrupted } from "../../commands/runtime/context.ts";
+import { Interrupted } from "../../cluster/interrupt.ts";
 import { STEPS } from "../../commands/drain-workers/termination-steps.ts";
 import { Journal } from "../../commands/runtime/journal.ts";
 import { ATTACHMENTS, NODES, type FakeCluster } from "../cluster/fake-cluster.ts";

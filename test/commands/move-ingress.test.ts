@@ -1,6 +1,6 @@
 /** The ingress pods' way into the new VPC. At every moment one of them serves, and the last one leaves when one is there. */
 import { describe, expect, it } from "vitest";
-import { Interrupted } from "../../commands/runtime/context.ts";
+import { Interrupted } from "../../cluster/interrupt.ts";
 import { move, type MoveSpec } from "../../commands/traffic/move-ingress/index.ts";
 import { NODES, PODS, SERVICES, type FakeCluster } from "../cluster/fake-cluster.ts";
 import { failure, withCertificates } from "../cluster/fake-server.ts";

@@ -4,7 +4,7 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
-import { Interrupted, pause } from "../../commands/runtime/context.ts";
+import { Interrupted, pause } from "../../cluster/interrupt.ts";
 import { ProcessError, runProcess } from "../../cluster/process.ts";
 import { withCleanup } from "../cluster/cleanup.ts";
 import { temporaryFolder } from "./context.ts";

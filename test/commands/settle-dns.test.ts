@@ -3,7 +3,7 @@ import { readdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, it } from "vitest";
 import type { DnsAnswer } from "../../analysis/aws.ts";
-import { Interrupted } from "../../commands/runtime/context.ts";
+import { Interrupted } from "../../cluster/interrupt.ts";
 import { settle, type AskDns, type SettleSpec } from "../../commands/dns/settle-dns.ts";
 import { withCleanup } from "../cluster/cleanup.ts";
 import { FakeCluster } from "../cluster/fake-cluster.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { Finding, Severity } from "../../analysis/finding.ts";
 import { ApiError, UnreachableError } from "../../cluster/api.ts";
-import { Interrupted } from "../../commands/runtime/context.ts";
+import { Interrupted } from "../../cluster/interrupt.ts";
 import { holdsSteadily } from "../../commands/runtime/steady.ts";
 import { withCleanup } from "../cluster/cleanup.ts";
 import { testContext, untouchable } from "./context.ts";

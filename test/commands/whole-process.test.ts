@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { Interrupted } from "../../commands/runtime/context.ts";
+import { Interrupted } from "../../cluster/interrupt.ts";
 import { ProcessError } from "../../cluster/process.ts";
 import { awaitLeftOver, runWhole, type WholeOptions } from "../../commands/kubeadm/whole-process.ts";
 

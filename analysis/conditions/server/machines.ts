@@ -8,7 +8,7 @@ import type { MachineConfigFacts, MachineFacts } from "../../server/facts.ts";
 import { endpointPatch } from "../../server/issuers.ts";
 import { joinConfigFindings } from "../../server/machine-config.ts";
 import { atLeast, compareVersions } from "../../versions/versions.ts";
-import { condition, NOT_DECIDED } from "../../world.ts";
+import { condition, NOT_DECIDED } from "../condition.ts";
 
 const silent = (address: string): Finding =>
   hold(

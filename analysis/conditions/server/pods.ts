@@ -3,7 +3,7 @@ import { z } from "zod";
 import { hold, refuse, warn } from "../../finding.ts";
 import { ALLOW_RESTART, RENEWAL_RULE, renewalSeconds } from "../../server/token-life.ts";
 import { RESET_AT } from "./volumes.ts";
-import { condition, NOT_DECIDED } from "../../world.ts";
+import { condition, NOT_DECIDED } from "../condition.ts";
 
 /** Warns of pods whose tokens are renewed later than the plan waits. */
 export const tokensShortLived = condition(

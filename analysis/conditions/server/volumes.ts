@@ -18,7 +18,7 @@ import {
   volumesOnlyOn,
   wipedFindings,
 } from "../../server/volumes.ts";
-import { condition, NOT_DECIDED } from "../../world.ts";
+import { condition, NOT_DECIDED } from "../condition.ts";
 
 const Names = z.array(z.string());
 /** `namespace/name` */

@@ -12,7 +12,7 @@ import {
   recordsOf,
   type Lead,
 } from "../../vpc/dns-target.ts";
-import { condition, NOT_DECIDED } from "../../world.ts";
+import { condition, NOT_DECIDED } from "../condition.ts";
 
 /**
  * These names lead to this target: in the zone itself, and in every answer of every resolver asked. `orTo`: or to this one,

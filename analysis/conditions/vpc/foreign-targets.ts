@@ -1,7 +1,7 @@
 /** The condition on target groups of other load balancers. New pools never join them, so a drain would empty them. */
 import { z } from "zod";
 import { refuse, warn } from "../../finding.ts";
-import { condition, NOT_DECIDED } from "../../world.ts";
+import { condition, NOT_DECIDED } from "../condition.ts";
 
 /** Every target group of these groups belongs to the stack, or is also attached to a group that stays. */
 export const foreignTargetsNone = condition(

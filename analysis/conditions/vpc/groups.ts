@@ -6,7 +6,7 @@ import type { Inventory } from "../../inventory.ts";
 import { CLUSTER_TAG, instanceIdOf, placesKnown, vpcsNamed } from "../../vpc/select.ts";
 import { nameKey } from "../../vpc/names.ts";
 import { someOf } from "./selection.ts";
-import { condition, NOT_DECIDED } from "../../world.ts";
+import { condition, NOT_DECIDED } from "../condition.ts";
 
 const Groups = z.strictObject({ groups: z.array(z.string()) });
 

@@ -4,7 +4,7 @@ import type { AwsFacts, InterfaceFacts, TenantFacts, VpcFacts } from "../../aws.
 import type { Finding } from "../../finding.ts";
 import { vpcsNamed } from "../../vpc/select.ts";
 import { someOf, vpcFindings } from "./selection.ts";
-import { condition, NOT_DECIDED } from "../../world.ts";
+import { condition, NOT_DECIDED } from "../condition.ts";
 
 /** What of a VPC the program has made or adopted, and takes away with it. */
 const Own = z.strictObject({

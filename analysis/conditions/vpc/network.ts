@@ -5,7 +5,7 @@ import type { Finding } from "../../finding.ts";
 import { contains, parseRange } from "../../vpc/ranges.ts";
 import { vpcsNamed } from "../../vpc/select.ts";
 import { someOf, vpcFindings } from "./selection.ts";
-import { condition, NOT_DECIDED } from "../../world.ts";
+import { condition, NOT_DECIDED } from "../condition.ts";
 
 /** The VPC is there and available, with a subnet in each of these zones. */
 export const vpcAvailable = condition(

@@ -1,7 +1,7 @@
 /** The condition on suspended Auto Scaling processes. The program never resumes a process that someone else suspended. */
 import { z } from "zod";
 import { refuse, warn } from "../../finding.ts";
-import { condition, NOT_DECIDED } from "../../world.ts";
+import { condition, NOT_DECIDED } from "../condition.ts";
 
 /** None of these processes is suspended in these groups. A group without instances needs no `Terminate`. */
 export const processesActive = condition(

@@ -4,7 +4,7 @@ import type { AwsFacts, SecurityGroupFacts } from "../../aws.ts";
 import type { Finding } from "../../finding.ts";
 import { nameKey } from "../../vpc/names.ts";
 import { vpcsNamed } from "../../vpc/select.ts";
-import { condition, NOT_DECIDED } from "../../world.ts";
+import { condition, NOT_DECIDED } from "../condition.ts";
 
 /** A security group that this program does not own is where rules can name it. */
 export const securityGroupThere = condition(

@@ -2,7 +2,8 @@
 import { z } from "zod";
 import type { Finding } from "../../finding.ts";
 import { placesKnown, vpcsNamed, workersOf, type Workers } from "../../vpc/select.ts";
-import { NOT_DECIDED, type World } from "../../world.ts";
+import { NOT_DECIDED } from "../condition.ts";
+import type { World } from "../../world.ts";
 
 /**
  * `vpc` is the VPC's tag `Name`, `clusterTag` the value of the instances' tag `KubernetesCluster`. With `groups` only what these Auto

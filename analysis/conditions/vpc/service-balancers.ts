@@ -8,7 +8,7 @@ import { z } from "zod";
 import { warn, type Finding } from "../../finding.ts";
 import type { ServiceFacts } from "../../inventory.ts";
 import { onWorkers, Selected } from "./selection.ts";
-import { condition, NOT_DECIDED } from "../../world.ts";
+import { condition, NOT_DECIDED } from "../condition.ts";
 
 type Labels = Readonly<Record<string, string>>;
 

@@ -6,7 +6,7 @@ import type { Finding } from "../../finding.ts";
 import { instanceIdOf, placesKnown } from "../../vpc/select.ts";
 import { onService } from "../services.ts";
 import { someOf } from "./selection.ts";
-import { condition, NOT_DECIDED, type Judgement } from "../../world.ts";
+import { condition, NOT_DECIDED, type Judgement } from "../condition.ts";
 
 const Service = z.strictObject({ namespace: z.string(), service: z.string() });
 const TargetGroup = z.strictObject({ targetGroup: z.string() });

@@ -26,7 +26,7 @@ import {
   TaintParam,
   type Place,
 } from "./selection.ts";
-import { condition, NOT_DECIDED } from "../../world.ts";
+import { condition, NOT_DECIDED } from "../condition.ts";
 
 const namesOf = (workers: readonly Worker[]): string[] => workers.map(({ node }) => node.name);
 

@@ -8,7 +8,8 @@ import type { Inventory, PodFacts, ServiceFacts } from "../../../analysis/invent
 import { evict } from "../../../cluster/actions.ts";
 import { readWorkloads } from "../../../cluster/inventory.ts";
 import type { LiveCollection } from "../../../cluster/live.ts";
-import { pause, Refusal, throwIfStopped, type Context } from "../../runtime/context.ts";
+import { pause, throwIfStopped } from "../../../cluster/interrupt.ts";
+import { Refusal, type Context } from "../../runtime/context.ts";
 import type { Entry, Journal } from "../../runtime/journal.ts";
 import { passes } from "../../../cluster/patience.ts";
 import type { MoveSpec } from "./index.ts";
