@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import * as aws from "./aws.ts";
+import { childOf } from "./child-options.ts";
 import { keepExisting } from "./keep-existing.ts";
 import { tagsOf } from "./tags.ts";
 
@@ -11,7 +12,10 @@ export interface AdoptedSecurityGroupArgs {
   readonly protect: boolean;
 }
 
-/** A security group that somebody else made, and that goes when this is no longer declared. Its rules stay as they are. */
+/**
+ * Adopts an existing security group without changing its rules. The group is deleted when this component is no longer
+ * declared.
+ */
 export class AdoptedSecurityGroup extends pulumi.ComponentResource {
   /** For `dependsOn`. */
   readonly resource: aws.SecurityGroup;
@@ -22,8 +26,7 @@ export class AdoptedSecurityGroup extends pulumi.ComponentResource {
       `${name}-security-group`,
       { name, vpcId: args.vpcId, tags: tagsOf(args.clusterTag, name) },
       {
-        parent: this,
-        dependsOn: opts?.dependsOn ?? [],
+        ...childOf(this, opts),
         import: args.id,
         protect: args.protect,
         deleteBeforeReplace: false,

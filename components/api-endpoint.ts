@@ -1,13 +1,15 @@
 import * as pulumi from "@pulumi/pulumi";
 import * as aws from "./aws.ts";
+import { childOf } from "./child-options.ts";
 import { networkBalancer, type NetworkBalancerArgs } from "./network-balancer.ts";
 import { slug } from "./network.ts";
 import { tagsOf } from "./tags.ts";
 
 export interface ApiEndpointArgs extends Omit<NetworkBalancerArgs, "securityGroupIds"> {
   /**
-   * Ranges from which it may be called, by a security group of its own with this name in AWS. Needed where API servers do not see their
-   * clients' addresses: their machines' group lets in the load balancer, whoever has called it. Left out: as the load balancer has it.
+   * Gives the load balancer a security group with this AWS name that allows these CIDRs. This is needed if the API servers
+   * do not see client addresses, because their security group then allows any client of the load balancer. If omitted, the
+   * load balancer's security groups stay unchanged.
    */
   readonly clients?: { readonly groupName: string; readonly cidrs: readonly string[] } | undefined;
   /** The engine refuses to delete or replace any of it. */
@@ -27,23 +29,25 @@ export class ApiEndpoint extends pulumi.ComponentResource {
     opts?: pulumi.ComponentResourceOptions,
   ) {
     super("cluster-migration:aws:ApiEndpoint", name, {}, opts);
-    const own = { parent: this, dependsOn: opts?.dependsOn ?? [] };
-    const admission = clients === undefined ? [] : admit(name, { ...args, ...clients }, own);
-    const [group] = admission;
-    const made = networkBalancer(
+    const childOptions = childOf(this, opts);
+    const access =
+      clients === undefined ? [] : clientSecurityGroup(name, { ...args, ...clients }, childOptions);
+    const [group] = access;
+    const balancer = networkBalancer(
       name,
       { ...args, ...(group === undefined ? {} : { securityGroupIds: [group.id] }) },
       {
-        ...own,
+        ...childOptions,
         protect,
-        // A provider deletes what has a fixed name before it makes its replacement (pulumi/pulumi-aws#4220). Told not to, it fails at
-        // the new one's name and the old one goes on serving.
+        // By default the provider deletes a resource with a fixed name before it creates the replacement
+        // (pulumi/pulumi-aws#4220). With this option, the replacement fails on the name conflict and the old resource keeps
+        // serving.
         deleteBeforeReplace: false,
       },
     );
-    this.loadBalancerDnsName = made.loadBalancer.dnsName;
-    this.targetGroupArn = made.targetGroup.arn;
-    this.resources = [...admission, ...made.all];
+    this.loadBalancerDnsName = balancer.loadBalancer.dnsName;
+    this.targetGroupArn = balancer.targetGroup.arn;
+    this.resources = [...access, ...balancer.all];
     this.registerOutputs({
       loadBalancerDnsName: this.loadBalancerDnsName,
       targetGroupArn: this.targetGroupArn,
@@ -51,14 +55,14 @@ export class ApiEndpoint extends pulumi.ComponentResource {
   }
 }
 
-type AdmissionArgs = Pick<NetworkBalancerArgs, "clusterTag" | "vpcId" | "listenerPort"> &
+type ClientAccessArgs = Pick<NetworkBalancerArgs, "clusterTag" | "vpcId" | "listenerPort"> &
   NonNullable<ApiEndpointArgs["clients"]>;
 
-/** A security group, and its rules. */
-function admit(
+/** Returns the security group, followed by its rules. */
+function clientSecurityGroup(
   name: string,
-  { clusterTag, vpcId, listenerPort: port, groupName, cidrs }: AdmissionArgs,
-  own: pulumi.CustomResourceOptions,
+  { clusterTag, vpcId, listenerPort: port, groupName, cidrs }: ClientAccessArgs,
+  childOptions: pulumi.CustomResourceOptions,
 ): readonly pulumi.CustomResource[] {
   const group = new aws.SecurityGroup(
     `${name}-clients`,
@@ -68,25 +72,25 @@ function admit(
       vpcId,
       tags: tagsOf(clusterTag, groupName),
     },
-    pulumi.mergeOptions(own, { deleteBeforeReplace: false }),
+    pulumi.mergeOptions(childOptions, { deleteBeforeReplace: false }),
   );
   const rule = (part: string) => ({
     securityGroupId: group.id,
     tags: tagsOf(clusterTag, `${groupName}-${part}`),
   });
-  // AWS takes no rule twice.
+  // AWS rejects duplicate rules.
   const clients = [...new Set(cidrs)].map(
     (cidrIpv4) =>
       new aws.SecurityGroupIngressRule(
         `${name}-clients-${slug(cidrIpv4)}`,
         { ...rule(slug(cidrIpv4)), cidrIpv4, ipProtocol: "tcp", fromPort: port, toPort: port },
-        own,
+        childOptions,
       ),
   );
   const out = new aws.SecurityGroupEgressRule(
     `${name}-clients-egress`,
     { ...rule("egress"), cidrIpv4: "0.0.0.0/0", ipProtocol: "-1" },
-    own,
+    childOptions,
   );
   return [group, ...clients, out];
 }

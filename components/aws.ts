@@ -1,6 +1,6 @@
 /**
- * The AWS types that the components use, each from the file of @pulumi/aws that has it. Importing the package as a whole
- * takes 100 ms of every preview and a module's index (aws/ec2) 50 ms, these files together 12 ms (Node 24, warm disk).
+ * The AWS types that the components use, imported file by file. These files take 12 ms of every preview, compared with 100
+ * ms for the whole of @pulumi/aws and 50 ms for the index of aws/ec2 (Node 24, warm disk).
  */
 export {
   Group as AutoScalingGroup,

@@ -1,14 +1,15 @@
 import * as kubernetes from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { OWN_NAMESPACE } from "../analysis/conditions/workloads.ts";
+import { childOf } from "./child-options.ts";
 
 export interface BudgetedWorkloadArgs {
   readonly namespace: string;
-  /** Of the Deployment, and the value of its pods' label `app`. */
+  /** Name of the Deployment, and the value of its pods' `app` label. */
   readonly name: string;
   readonly image: string;
   readonly replicas: number;
-  /** Pods that evictions must leave available. Below `replicas`. */
+  /** How many pods must stay available during evictions. Must be less than `replicas`. */
   readonly minAvailable: number;
 }
 
@@ -20,16 +21,15 @@ export class BudgetedWorkload extends pulumi.ComponentResource {
 
   constructor(name: string, args: BudgetedWorkloadArgs, opts?: pulumi.ComponentResourceOptions) {
     super("cluster-migration:index:BudgetedWorkload", name, {}, opts);
-    // The engine records no dependency of a child on what its parent waits for: so each child waits itself.
-    const own = { parent: this, dependsOn: opts?.dependsOn ?? [] };
+    const childOptions = childOf(this, opts);
     const labels = { app: args.name };
     this.namespace = new kubernetes.core.v1.Namespace(
       `${name}-namespace`,
       { metadata: { name: args.namespace, annotations: { [OWN_NAMESPACE.key]: OWN_NAMESPACE.value } } },
-      own,
+      childOptions,
     );
-    const inNamespace = pulumi.mergeOptions(own, { dependsOn: [this.namespace] });
-    // The budget comes first: pods are never there without it.
+    const inNamespace = pulumi.mergeOptions(childOptions, { dependsOn: [this.namespace] });
+    // The budget is created first, so that no pod ever runs without it.
     this.budget = new kubernetes.policy.v1.PodDisruptionBudget(
       `${name}-budget`,
       {
@@ -48,7 +48,7 @@ export class BudgetedWorkload extends pulumi.ComponentResource {
           template: {
             metadata: { labels },
             spec: {
-              // One pod lost with a node is one replica, not all of them; a wish, so that a single node will do as well.
+              // Losing a node should cost one replica, not all. The constraint is soft, so that a single node works too.
               topologySpreadConstraints: [
                 {
                   maxSkew: 1,

@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { INPUT_VARIABLE, type CommandDocument, type CommandResult } from "../analysis/documents/command.ts";
 
 export interface ClusterCommandArgs {
-  /** Plain, so that preview, policies and people see what will run. */
+  /** A plain value, so that previews and policies show what will run. */
   readonly document: CommandDocument;
   /** Standard output of an earlier command that this one is bound to, e.g. the snapshot it relies on. */
   readonly input?: pulumi.Input<string>;
@@ -25,14 +25,14 @@ const INPUTS = [
 ];
 
 /**
- * One command on the live cluster. It can be run again at any time, does on the way back nothing by itself (no `delete`:
- * a replacement would run it last and undo the new state), and leaves evidence.
+ * Runs one command against the live cluster and records its evidence. The command is safe to run again. It has no `delete`
+ * step, because a replacement would run that step last and undo the new state.
  */
 export class ClusterCommand extends pulumi.ComponentResource {
   readonly name: string;
-  /** For `dependsOn`: the custom resource that really waits. */
+  /** Use this custom resource in `dependsOn` to wait for the command. */
   readonly resource: local.Command;
-  /** Raw standard output, to hand on as `input`. */
+  /** Raw standard output, to pass to another command as `input`. */
   readonly stdout: pulumi.Output<string>;
   readonly evidence: pulumi.Output<CommandResult["evidence"]>;
 
@@ -42,7 +42,7 @@ export class ClusterCommand extends pulumi.ComponentResource {
     this.resource = new local.Command(
       name,
       {
-        // The packages' own Node first: commands need the one that strips types. No path of this machine in the state.
+        // Prefers the Node in node_modules, which can strip types. `$PWD` keeps local paths out of the state.
         create: 'PATH="$PWD/node_modules/.bin:$PATH" exec node commands/main.ts',
         stdin: JSON.stringify(args.document),
         environment: args.input === undefined ? {} : { [INPUT_VARIABLE]: args.input },

@@ -1,79 +1,83 @@
 import * as pulumi from "@pulumi/pulumi";
 import { MEMBER_TYPE } from "../analysis/engine/members.ts";
 import * as aws from "./aws.ts";
+import { childOf } from "./child-options.ts";
 import { groupTimeouts } from "./group-timeouts.ts";
 import { keepExisting } from "./keep-existing.ts";
 import { tagsOf, type Tags } from "./tags.ts";
 
-/** One machine. */
 export interface MemberMachine {
-  /** In AWS: of the Auto Scaling group and of its launch template. */
+  /** Name of the Auto Scaling group and its launch template. */
   readonly groupName: string;
   /** AMI id. */
   readonly image: string;
   readonly instanceType: string;
-  /** Plain text. Where it is etcd's machine it attaches the volume. */
+  /** Plain text. On etcd's machine, it must attach the volume. */
   readonly userData: string;
 }
 
 export interface ControlPlaneMemberArgs extends MemberMachine {
   readonly clusterTag: string;
-  /** Its etcd has a machine of its own. Default: it runs beside the API server. */
+  /** A separate machine for etcd. By default, etcd runs on the API server's machine. */
   readonly etcd?: MemberMachine | undefined;
   readonly zone: string;
-  /** In this zone. Another one ends the groups and makes them anew there. */
+  /** A subnet in `zone`. Changing it deletes the groups and recreates them in the new subnet. */
   readonly subnetId: pulumi.Input<string>;
-  /** Of the volume with the member's data, which is there already. */
+  /** ID of the existing volume that holds the member's data. */
   readonly volumeId: string;
   readonly instanceProfileName: pulumi.Input<string>;
   readonly securityGroupIds: readonly pulumi.Input<string>[];
-  /** The API server's machine is registered there by its group. */
+  /** The Auto Scaling group registers the API server's machine with these target groups. */
   readonly targetGroupArns: readonly pulumi.Input<string>[];
   /** The longest deregistration delay of these target groups. Default: 300, as in AWS. */
   readonly deregistrationDelaySeconds?: number;
-  /** Besides those by which this program finds them. */
+  /** Added to the tags by which this program finds the resources. */
   readonly tags: Tags;
-  /** The engine refuses to delete or replace its groups. The volume is protected always. */
+  /** The engine refuses to delete or replace its groups. The volume is always protected. */
   readonly protect: boolean;
 }
 
 /**
- * One member of the control plane: an Auto Scaling group of one machine, which attaches the volume with the data of its etcd; or two
- * of them, one for the API server and one for etcd.
+ * One control plane member: an Auto Scaling group with one machine, which attaches etcd's data volume. If etcd runs
+ * separately, the API server and etcd have one group each.
  *
- * A group cannot stand twice under its name, and two machines must never have one volume. So the group is deleted before it is made
- * anew in another subnet. **Whoever changes the subnet ends the machines before, and waits until the volume is free.**
+ * Group names are unique, and two machines must never share the volume, so a group is deleted before it is recreated in
+ * another subnet. **Before changing the subnet, terminate the machines and wait until the volume is free.**
  */
 export class ControlPlaneMember extends pulumi.ComponentResource {
-  /** For `dependsOn`. A group that is there may still have no machine. */
+  /** For `dependsOn`. A group can exist before its machine does. */
   readonly resources: readonly pulumi.CustomResource[];
 
   constructor(name: string, args: ControlPlaneMemberArgs, opts?: pulumi.ComponentResourceOptions) {
     super(MEMBER_TYPE, name, {}, opts);
-    const own = { parent: this, dependsOn: opts?.dependsOn ?? [] };
+    const childOptions = childOf(this, opts);
     const tags = tagsOf(args.clusterTag, args.groupName, args.tags);
     const volume = new aws.Volume(
       `${name}-volume`,
       { availabilityZone: args.zone, tags },
-      // It has no size here: without the one that exists nothing can be made.
-      pulumi.mergeOptions(own, { import: args.volumeId, protect: true, transformations: [keepExisting] }),
+      // The volume has no size, so it can only be imported and never created.
+      pulumi.mergeOptions(childOptions, {
+        import: args.volumeId,
+        protect: true,
+        transformations: [keepExisting],
+      }),
     );
     this.resources = [
       volume,
-      ...machine(name, args, args, args.targetGroupArns, own),
-      ...(args.etcd === undefined ? [] : machine(`${name}-etcd`, args.etcd, args, [], own)),
+      ...machine(name, args, args, args.targetGroupArns, childOptions),
+      ...(args.etcd === undefined ? [] : machine(`${name}-etcd`, args.etcd, args, [], childOptions)),
     ];
     this.registerOutputs({ group: args.groupName, volume: args.volumeId });
   }
 }
 
-/** @param member  what both machines of a member have alike */
+/** @param member  the settings that both of a member's machines share */
 function machine(
   name: string,
   { groupName, image, instanceType, userData }: MemberMachine,
   member: ControlPlaneMemberArgs,
   targetGroupArns: readonly pulumi.Input<string>[],
-  own: pulumi.CustomResourceOptions,
+  childOptions: pulumi.CustomResourceOptions,
 ): readonly pulumi.CustomResource[] {
   const tags = tagsOf(member.clusterTag, groupName, member.tags);
   const template = new aws.LaunchTemplate(
@@ -88,25 +92,26 @@ function machine(
       metadataOptions: { httpEndpoint: "enabled", httpTokens: "required", httpPutResponseHopLimit: 2 },
       tags,
     },
-    pulumi.mergeOptions(own, { deleteBeforeReplace: false }),
+    pulumi.mergeOptions(childOptions, { deleteBeforeReplace: false }),
   );
   const group = new aws.AutoScalingGroup(
     `${name}-group`,
     {
       name: groupName,
-      // AWS ends no machine below the minimum. What runs is one: nothing but a release of the member makes it none.
+      // AWS terminates no instance below the minimum. Only releasing the member scales the group from one to zero.
       minSize: 0,
       desiredCapacity: 1,
       maxSize: 1,
       vpcZoneIdentifiers: [member.subnetId],
       launchTemplate: { id: template.id, version: "$Latest" },
       targetGroupArns: [...targetGroupArns],
-      // By the load balancer's checks, a member whose API server starts slowly would be ended, and its data with it on the way.
+      // With load balancer health checks, AWS would terminate a member whose API server starts slowly, putting its data at
+      // risk.
       healthCheckType: "EC2",
       waitForCapacityTimeout: "0",
       tags: Object.entries(tags).map(([key, value]) => ({ key, value, propagateAtLaunch: true })),
     },
-    pulumi.mergeOptions(own, {
+    pulumi.mergeOptions(childOptions, {
       protect: member.protect,
       deleteBeforeReplace: true,
       customTimeouts: groupTimeouts(member.deregistrationDelaySeconds),

@@ -1,20 +1,21 @@
 import * as pulumi from "@pulumi/pulumi";
 import * as aws from "./aws.ts";
+import { childOf } from "./child-options.ts";
 import { slug } from "./network.ts";
 import { tagsOf } from "./tags.ts";
 
 export interface ControlPlaneSecurityGroupArgs {
   readonly clusterTag: string;
-  /** In AWS. */
+  /** The security group's name in AWS. */
   readonly groupName: string;
   readonly vpcId: pulumi.Input<string>;
-  /** Ranges from which the API server is called: behind a network load balancer a machine sees its clients' addresses. */
+  /** The CIDRs that may call the API server. A machine behind a Network Load Balancer sees its clients' addresses. */
   readonly api: { readonly port: number; readonly cidrs: readonly string[] };
 }
 
 /**
- * The security group of the control plane's machines. Among each other they reach every port: etcd's for clients and peers, the API
- * server's, the kubelet's, and those of a pod network. Workers and members in another VPC are let in by a `GroupAdmission`.
+ * The security group of the control plane's machines. They reach each other on every port, which covers etcd clients and
+ * peers, the API server, the kubelet and the pod network. A `GroupAdmission` allows workers, and members in another VPC.
  */
 export class ControlPlaneSecurityGroup extends pulumi.ComponentResource {
   readonly securityGroupId: pulumi.Output<string>;
@@ -23,7 +24,7 @@ export class ControlPlaneSecurityGroup extends pulumi.ComponentResource {
 
   constructor(name: string, args: ControlPlaneSecurityGroupArgs, opts?: pulumi.ComponentResourceOptions) {
     super("cluster-migration:aws:ControlPlaneSecurityGroup", name, {}, opts);
-    const own = { parent: this, dependsOn: opts?.dependsOn ?? [] };
+    const childOptions = childOf(this, opts);
     const { clusterTag, groupName, api } = args;
     const group = new aws.SecurityGroup(
       `${name}-security-group`,
@@ -33,7 +34,7 @@ export class ControlPlaneSecurityGroup extends pulumi.ComponentResource {
         vpcId: args.vpcId,
         tags: tagsOf(clusterTag, groupName),
       },
-      pulumi.mergeOptions(own, { deleteBeforeReplace: false }),
+      pulumi.mergeOptions(childOptions, { deleteBeforeReplace: false }),
     );
     const rule = (part: string, description: string) => ({
       securityGroupId: group.id,
@@ -43,9 +44,9 @@ export class ControlPlaneSecurityGroup extends pulumi.ComponentResource {
     const members = new aws.SecurityGroupIngressRule(
       `${name}-ingress-members`,
       { ...rule("members", "Among members"), referencedSecurityGroupId: group.id, ipProtocol: "-1" },
-      own,
+      childOptions,
     );
-    // AWS takes no rule twice.
+    // AWS rejects duplicate rules.
     const clients = [...new Set(api.cidrs)].map(
       (cidrIpv4) =>
         new aws.SecurityGroupIngressRule(
@@ -57,13 +58,13 @@ export class ControlPlaneSecurityGroup extends pulumi.ComponentResource {
             fromPort: api.port,
             toPort: api.port,
           },
-          own,
+          childOptions,
         ),
     );
     const out = new aws.SecurityGroupEgressRule(
       `${name}-egress`,
       { ...rule("egress", "Everywhere"), cidrIpv4: "0.0.0.0/0", ipProtocol: "-1" },
-      own,
+      childOptions,
     );
     this.securityGroupId = group.id;
     this.resources = [group, members, ...clients, out];

@@ -1,27 +1,32 @@
 import * as pulumi from "@pulumi/pulumi";
 import * as aws from "./aws.ts";
+import { childOf } from "./child-options.ts";
 
 export interface DnsRecordsArgs {
-  /** Of the hosted zone. */
+  /** ID of the hosted zone. */
   readonly zoneId: pulumi.Input<string>;
-  /** Full names without a final dot; `*` may be the first label. None is the zone's apex, where no CNAME can be. */
+  /**
+   * Full names without a final dot. The first label may be `*`. The zone apex is not allowed, because it cannot have a
+   * CNAME.
+   */
   readonly names: readonly string[];
   readonly ttlSeconds: number;
-  /** `A`: to the address of a machine; else to a DNS name, e.g. a load balancer's. */
+  /** `A` points to a machine's address. `CNAME`, the default, points to a DNS name such as a load balancer's. */
   readonly type?: "A" | "CNAME" | undefined;
   readonly target: pulumi.Input<string>;
-  /** Take over a record that exists and that no stack manages. */
+  /** Overwrites an existing record that no stack manages. */
   readonly allowOverwrite?: boolean;
   /** The engine refuses to delete or replace them. */
   readonly protect: boolean;
 }
 
 /**
- * One record for each name, all to one target. Another target is a change in place, with no moment without an answer. Do not
- * change the type: terraform-provider-aws 6.46 replaces the record then (internal/service/route53/record.go).
+ * One record for each name, all pointing to one target. Changing the target updates the records in place, so the names
+ * always resolve. Do not change the type, because terraform-provider-aws 6.46 then replaces the record
+ * (internal/service/route53/record.go).
  */
 export class DnsRecords extends pulumi.ComponentResource {
-  /** For `dependsOn`: when one is done, Route 53's own servers answer with it; what resolvers have cached stays for the old TTL. */
+  /** For `dependsOn`. Once a record is applied, Route 53 serves it, but resolvers may cache the old answer for its TTL. */
   readonly resources: readonly aws.DnsRecord[];
 
   constructor(name: string, args: DnsRecordsArgs, opts?: pulumi.ComponentResourceOptions) {
@@ -39,9 +44,7 @@ export class DnsRecords extends pulumi.ComponentResource {
             ...(args.allowOverwrite === undefined ? {} : { allowOverwrite: args.allowOverwrite }),
           },
           {
-            // The engine records no dependency of a child on what its parent waits for: so each child waits itself.
-            parent: this,
-            dependsOn: opts?.dependsOn ?? [],
+            ...childOf(this, opts),
             protect: args.protect,
             deleteBeforeReplace: false,
           },

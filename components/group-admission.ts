@@ -1,29 +1,29 @@
 import * as pulumi from "@pulumi/pulumi";
 import * as aws from "./aws.ts";
+import { childOf } from "./child-options.ts";
 import { slug } from "./network.ts";
 import { tagsOf } from "./tags.ts";
 
 export interface AdmittedGroup {
-  /** Stable, for the names of resources. */
+  /** Used in resource names, so it must not change. */
   readonly name: string;
   readonly securityGroupId: pulumi.Input<string>;
   /**
-   * Ranges that reach one port of its members besides. Behind a network load balancer they see their clients' addresses, and AWS
-   * finds no client's group there (Elastic Load Balancing, "Target security groups").
+   * Additional CIDRs that may reach one port. Security-group references do not match traffic that arrives through a Network
+   * Load Balancer, whose targets see the clients' addresses (Elastic Load Balancing, "Target security groups").
    */
   readonly clients?: { readonly port: number; readonly cidrs: readonly string[] };
 }
 
 export interface GroupAdmissionArgs {
   readonly clusterTag: string;
-  /** The first and each of the others admit each other. */
+  /** Traffic is allowed in both directions between the first group and each of the others. */
   readonly groups: readonly [AdmittedGroup, ...AdmittedGroup[]];
 }
 
 /**
- * Security groups that admit all traffic of each other's members. In two VPCs they can only name each other
- * over a peering in one region that is active: give its accepter in `dependsOn`
- * (docs.aws.amazon.com/vpc/latest/peering/vpc-peering-security-groups.html).
+ * Allows all traffic between security groups. Groups in two VPCs can reference each other only over an active peering within
+ * one region, so pass its accepter in `dependsOn` (docs.aws.amazon.com/vpc/latest/peering/vpc-peering-security-groups.html).
  */
 export class GroupAdmission extends pulumi.ComponentResource {
   /** For `dependsOn`. */
@@ -44,10 +44,9 @@ export class GroupAdmission extends pulumi.ComponentResource {
           tags: tagsOf(args.clusterTag, `${to.name}-admits-${from}`),
           ...source,
         },
-        // The engine records no dependency of a child on what its parent waits for: so each child waits itself.
-        { parent: this, dependsOn: opts?.dependsOn ?? [] },
+        childOf(this, opts),
       );
-    const admit = (to: AdmittedGroup, from: AdmittedGroup): aws.SecurityGroupIngressRule =>
+    const allow = (to: AdmittedGroup, from: AdmittedGroup): aws.SecurityGroupIngressRule =>
       rule(to, from.name, {
         referencedSecurityGroupId: from.securityGroupId,
         ipProtocol: "-1",
@@ -65,7 +64,7 @@ export class GroupAdmission extends pulumi.ComponentResource {
         }),
       );
     });
-    this.resources = [...others.flatMap((other) => [admit(first, other), admit(other, first)]), ...clients];
+    this.resources = [...others.flatMap((other) => [allow(first, other), allow(other, first)]), ...clients];
     this.registerOutputs({});
   }
 }

@@ -7,8 +7,8 @@ export interface MigrationRecordArgs {
 }
 
 /**
- * The stage last begun, written in the cluster itself after its gate passed and before anything changes. A later
- * preview, on whatever machine, knows from it that an `up` was cut short; and no second stack works on this cluster.
+ * Records the last started stage in the cluster, after its gate has passed and before anything changes. It lets a later
+ * preview on any machine detect an interrupted `up`, and it keeps other stacks off this cluster.
  */
 export class MigrationRecord extends pulumi.ComponentResource {
   /** For `dependsOn`. */
@@ -26,8 +26,9 @@ export class MigrationRecord extends pulumi.ComponentResource {
         metadata: {
           name: RECORD.name,
           namespace: RECORD.namespace,
-          // An `up` that was killed just after it wrote the record makes it again, as another field manager: without this
-          // the API server refuses the new text as a conflict (pulumi-kubernetes, fieldManagerName).
+          // If an `up` is killed just after it writes the record, the next one creates it again as a different field
+          // manager. Without this annotation, the API server rejects that as a conflict (pulumi-kubernetes,
+          // fieldManagerName).
           annotations: { "pulumi.com/patchForce": "true" },
         },
         data: { [RECORD.key]: JSON.stringify(args.record) },

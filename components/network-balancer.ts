@@ -4,9 +4,9 @@ import { tagsOf } from "./tags.ts";
 
 export interface BalancerHealthCheck {
   readonly protocol: "TCP" | "HTTP" | "HTTPS";
-  /** Left out: the port on which the target serves. */
+  /** Defaults to the target's traffic port. */
   readonly port?: number | undefined;
-  /** Not with TCP. */
+  /** Ignored for TCP. */
   readonly path?: string | undefined;
   readonly intervalSeconds: number;
   readonly healthyThreshold: number;
@@ -19,22 +19,28 @@ export interface NetworkBalancerArgs {
   readonly loadBalancer: string;
   readonly targetGroup: string;
   readonly vpcId: pulumi.Input<string>;
-  /** Ids, one in each zone. */
+  /** Subnet IDs, one for each zone. */
   readonly subnets: readonly pulumi.Input<string>[];
   readonly internal: boolean;
-  /** Who may call it. Left out: whoever reaches it. AWS gives a network load balancer none later, and takes away not the last one. */
+  /**
+   * If omitted, every client that can reach the load balancer is allowed. AWS cannot add the first security group later, or
+   * remove the last one.
+   */
   readonly securityGroupIds?: readonly pulumi.Input<string>[] | undefined;
   readonly listenerPort: number;
-  /** On the instances that are its targets. */
+  /** The port on the target instances. */
   readonly targetPort: number;
   readonly healthCheck: BalancerHealthCheck;
-  /** How long an established connection to a deregistered target may go on. */
+  /** How long an established connection to a deregistered target may stay open. */
   readonly deregistrationDelaySeconds: number;
-  /** Connections that are open still are closed then. Left out: as it is. */
+  /** Closes connections that are still open after that delay. If omitted, the setting stays unchanged. */
   readonly closesConnections?: boolean | undefined;
-  /** Targets see their clients' addresses; then none can call itself through an internal balancer. Left out: as it is, by default yes. */
+  /**
+   * Targets see their clients' addresses, but cannot reach themselves through an internal load balancer. If omitted, the
+   * setting stays unchanged; AWS's default is on.
+   */
   readonly preserveClientIp?: boolean | undefined;
-  /** Each connection to a target begins with a PROXY header (version 2): only for targets that read it, and those always need it. */
+  /** Starts each connection with a PROXY protocol v2 header. Set it exactly if the targets expect that header. */
   readonly proxyProtocol?: boolean | undefined;
   /**
    * Each zone's address forwards to the targets of all zones. The default is on, unlike AWS's, because a migration can leave a zone
@@ -52,7 +58,7 @@ export interface NetworkBalancer {
   readonly all: readonly pulumi.CustomResource[];
 }
 
-/** The children of a component that make a network load balancer with one TCP listener, and one target group of instances. */
+/** Declares a Network Load Balancer with one TCP listener and one instance target group, as children of a component. */
 export function networkBalancer(
   name: string,
   args: NetworkBalancerArgs,
@@ -104,18 +110,18 @@ export function networkBalancer(
   return { loadBalancer, targetGroup, all: [loadBalancer, targetGroup, listener] };
 }
 
-/** Seconds that AWS waits for an answer by default (Elastic Load Balancing API, CreateTargetGroup, HealthCheckTimeoutSeconds). */
-const ANSWER_SECONDS = { TCP: 10, HTTP: 6, HTTPS: 10 } as const;
+/** AWS's default health check timeouts (Elastic Load Balancing API, CreateTargetGroup, HealthCheckTimeoutSeconds). */
+const DEFAULT_TIMEOUT_SECONDS = { TCP: 10, HTTP: 6, HTTPS: 10 } as const;
 
 function healthCheck(check: BalancerHealthCheck) {
-  const patience = ANSWER_SECONDS[check.protocol];
+  const defaultTimeout = DEFAULT_TIMEOUT_SECONDS[check.protocol];
   return {
     protocol: check.protocol,
     port: check.port === undefined ? "traffic-port" : String(check.port),
     ...(check.protocol === "TCP" ? {} : { path: check.path ?? "/" }),
     interval: check.intervalSeconds,
-    // A check that is given up after the next one was due counts late.
-    ...(check.intervalSeconds < patience ? { timeout: check.intervalSeconds - 1 } : {}),
+    // A timeout longer than the interval would delay the detection of a failure.
+    ...(check.intervalSeconds < defaultTimeout ? { timeout: check.intervalSeconds - 1 } : {}),
     healthyThreshold: check.healthyThreshold,
     unhealthyThreshold: check.unhealthyThreshold,
   };

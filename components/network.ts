@@ -1,24 +1,25 @@
 import * as pulumi from "@pulumi/pulumi";
 import * as aws from "./aws.ts";
+import { childOf } from "./child-options.ts";
 import { tagsOf, type Tags } from "./tags.ts";
 
 export interface ZoneRanges {
-  /** Where workers are. */
+  /** CIDR of the subnet for workers. */
   readonly private: string;
-  /** Where internet-facing load balancers and NAT gateways are. */
+  /** CIDR of the subnet for internet-facing load balancers and NAT gateways. */
   readonly public?: string | undefined;
 }
 
 export interface NetworkArgs {
-  /** The VPC's tag `Name`; the other tags `Name` begin with it. */
+  /** The VPC's `Name` tag, and the prefix of all other `Name` tags. */
   readonly name: string;
   readonly clusterTag: string;
-  /** The first is the VPC's own range, the others are secondary ones. */
+  /** The VPC's primary CIDR, followed by its secondary CIDRs. */
   readonly cidrs: readonly string[];
   readonly zones: Readonly<Record<string, ZoneRanges>>;
-  /** A NAT gateway in each zone, so that private subnets reach the internet; needs a public subnet in each. */
+  /** Creates a NAT gateway in each zone, so that private subnets reach the internet. Each zone then needs a public subnet. */
   readonly nat: boolean;
-  /** The engine refuses to delete or replace what cannot be had again: the VPC, its subnets, NAT gateways' addresses. */
+  /** The engine refuses to delete or replace the VPC, its subnets and the NAT addresses, which cannot be restored. */
   readonly protect: boolean;
 }
 
@@ -31,37 +32,37 @@ export const privateRoutes = (zone: string): string => `private-${zone}`;
 const ROLE = { private: "kubernetes.io/role/internal-elb", public: "kubernetes.io/role/elb" } as const;
 
 /**
- * One VPC in any number of zones: a private subnet in each, and a public one where its range is given. All public subnets
- * share one route table; each private one has its own, since each may have its own NAT gateway.
+ * One VPC in any number of zones. Each zone has a private subnet, and a public one if its CIDR is given. The public subnets
+ * share a route table. Each private subnet has a separate one, because it may have a separate NAT gateway.
  */
 export class Network extends pulumi.ComponentResource {
   readonly vpcId: pulumi.Output<string>;
   readonly cidrs: readonly string[];
-  /** By zone. */
+  /** Subnet IDs by zone. */
   readonly privateSubnets: Readonly<Record<string, pulumi.Output<string>>>;
-  /** By zone; only zones that have one. */
+  /** Subnet IDs by zone, for the zones that have a public subnet. */
   readonly publicSubnets: Readonly<Record<string, pulumi.Output<string>>>;
-  /** Every route table in use: {@link PUBLIC_ROUTES} where there is a public subnet, {@link privateRoutes} of each zone. */
+  /** Every route table in use: {@link PUBLIC_ROUTES} if there is a public subnet, {@link privateRoutes} of each zone. */
   readonly routeTables: Readonly<Record<string, pulumi.Output<string>>>;
-  /** For `dependsOn`: everything, routes to the internet among it. */
+  /** For `dependsOn`: all resources, including the routes to the internet. */
   readonly resources: readonly pulumi.CustomResource[];
 
-  /** @throws Error where `nat` lacks a public subnet, or there is no range or no zone. */
+  /** @throws Error if there is no CIDR or no zone, or if `nat` is set and a zone has no public subnet */
   constructor(name: string, args: NetworkArgs, opts?: pulumi.ComponentResourceOptions) {
-    const ranges = rangesOf(name, args);
+    const cidrs = validatedCidrs(name, args);
     super("cluster-migration:aws:Network", name, {}, opts);
-    const build = new Build(name, args, ranges, { parent: this, dependsOn: opts?.dependsOn ?? [] });
+    const build = new NetworkBuilder(name, args, cidrs, childOf(this, opts));
     const zones = Object.entries(args.zones);
-    const privateSubnets = zones.map(([zone, ranges]) => build.subnet("private", zone, ranges.private));
-    const publicSubnets = zones.flatMap(([zone, ranges]) =>
-      ranges.public === undefined ? [] : [build.subnet("public", zone, ranges.public)],
+    const privateSubnets = zones.map(([zone, cidrs]) => build.subnet("private", zone, cidrs.private));
+    const publicSubnets = zones.flatMap(([zone, cidrs]) =>
+      cidrs.public === undefined ? [] : [build.subnet("public", zone, cidrs.public)],
     );
     const tables: [string, aws.RouteTable][] = [];
     const nats = new Map<string, aws.NatGateway>();
     if (publicSubnets.length > 0) {
       const gateway = build.internetGateway();
       const table = build.routeTable(PUBLIC_ROUTES);
-      build.route(PUBLIC_ROUTES, table, { gatewayId: gateway.id });
+      build.defaultRoute(PUBLIC_ROUTES, table, { gatewayId: gateway.id });
       for (const one of publicSubnets) build.association("public", one, table);
       tables.push([PUBLIC_ROUTES, table]);
       if (args.nat) for (const one of publicSubnets) nats.set(one.zone, build.natGateway(one, gateway));
@@ -70,7 +71,7 @@ export class Network extends pulumi.ComponentResource {
       const key = privateRoutes(one.zone);
       const table = build.routeTable(key);
       const nat = nats.get(one.zone);
-      if (nat !== undefined) build.route(key, table, { natGatewayId: nat.id });
+      if (nat !== undefined) build.defaultRoute(key, table, { natGatewayId: nat.id });
       build.association("private", one, table);
       tables.push([key, table]);
     }
@@ -79,7 +80,7 @@ export class Network extends pulumi.ComponentResource {
     this.privateSubnets = idsByZone(privateSubnets);
     this.publicSubnets = idsByZone(publicSubnets);
     this.routeTables = Object.fromEntries(tables.map(([key, table]) => [key, table.id]));
-    this.resources = build.made;
+    this.resources = build.resources;
     this.registerOutputs({
       vpcId: this.vpcId,
       privateSubnets: this.privateSubnets,
@@ -97,46 +98,46 @@ interface ZoneSubnet {
 const idsByZone = (subnets: readonly ZoneSubnet[]): Record<string, pulumi.Output<string>> =>
   Object.fromEntries(subnets.map(({ zone, subnet }) => [zone, subnet.id]));
 
-/** Makes the children of one network, and remembers them. */
-class Build {
-  readonly made: pulumi.CustomResource[] = [];
+/** Declares and collects the children of one network. */
+class NetworkBuilder {
+  readonly resources: pulumi.CustomResource[] = [];
   readonly vpc: aws.Vpc;
   readonly #name: string;
   readonly #args: NetworkArgs;
-  readonly #own: pulumi.CustomResourceOptions;
-  /** Cannot be had again as it was: what is in it, or who knows its address, depends on just this one. */
-  readonly #lasting: pulumi.CustomResourceOptions;
-  readonly #ranges: readonly aws.VpcIpv4CidrBlockAssociation[];
+  readonly #childOptions: pulumi.CustomResourceOptions;
+  /** Options for resources that a copy cannot replace, because others depend on their ID or address. */
+  readonly #protectedOptions: pulumi.CustomResourceOptions;
+  readonly #secondaryCidrs: readonly aws.VpcIpv4CidrBlockAssociation[];
 
   constructor(
     name: string,
     args: NetworkArgs,
-    [first, ...others]: Ranges,
-    own: pulumi.CustomResourceOptions,
+    [first, ...others]: Cidrs,
+    childOptions: pulumi.CustomResourceOptions,
   ) {
     this.#name = name;
     this.#args = args;
-    this.#own = own;
-    this.#lasting = { ...own, protect: args.protect };
-    this.vpc = this.#keep(
+    this.#childOptions = childOptions;
+    this.#protectedOptions = { ...childOptions, protect: args.protect };
+    this.vpc = this.#add(
       new aws.Vpc(
         `${name}-vpc`,
         {
           cidrBlock: first,
-          // Both, or a name that a peering resolves for the other side has no private address.
+          // Both settings are needed for names to resolve to private addresses across a peering.
           enableDnsSupport: true,
           enableDnsHostnames: true,
           tags: tagsOf(args.clusterTag, args.name),
         },
-        this.#lasting,
+        this.#protectedOptions,
       ),
     );
-    this.#ranges = others.map((cidr) =>
-      this.#keep(
+    this.#secondaryCidrs = others.map((cidr) =>
+      this.#add(
         new aws.VpcIpv4CidrBlockAssociation(
           `${name}-range-${slug(cidr)}`,
           { vpcId: this.vpc.id, cidrBlock: cidr },
-          this.#lasting,
+          this.#protectedOptions,
         ),
       ),
     );
@@ -151,75 +152,78 @@ class Build {
         cidrBlock: cidr,
         tags: this.#tags(`${kind}-${zone}`, { [ROLE[kind]]: "1" }),
       },
-      // It may lie in a secondary range, which AWS knows only once it is associated.
-      pulumi.mergeOptions(this.#lasting, { dependsOn: [...this.#ranges] }),
+      // The subnet may be in a secondary CIDR, which must be associated first.
+      pulumi.mergeOptions(this.#protectedOptions, { dependsOn: [...this.#secondaryCidrs] }),
     );
-    return { zone, subnet: this.#keep(subnet) };
+    return { zone, subnet: this.#add(subnet) };
   }
 
   internetGateway(): aws.InternetGateway {
-    return this.#keep(
+    return this.#add(
       new aws.InternetGateway(
         this.#child("internet-gateway"),
         { vpcId: this.vpc.id, tags: this.#tags("internet") },
-        this.#own,
+        this.#childOptions,
       ),
     );
   }
 
-  /** Without routes of its own: those are resources, so that a peering can add to them. */
+  /** The table has no inline routes, so that a peering can add routes as separate resources. */
   routeTable(key: string): aws.RouteTable {
-    return this.#keep(
+    return this.#add(
       new aws.RouteTable(
         this.#child("routes", key),
         { vpcId: this.vpc.id, tags: this.#tags(key) },
-        this.#own,
+        this.#childOptions,
       ),
     );
   }
 
-  /** To everywhere that no longer prefix leads to. */
-  route(key: string, table: aws.RouteTable, target: Pick<aws.RouteArgs, "gatewayId" | "natGatewayId">): void {
-    this.#keep(
+  defaultRoute(
+    key: string,
+    table: aws.RouteTable,
+    target: Pick<aws.RouteArgs, "gatewayId" | "natGatewayId">,
+  ): void {
+    this.#add(
       new aws.Route(
         this.#child("default-route", key),
         { routeTableId: table.id, destinationCidrBlock: "0.0.0.0/0", ...target },
-        this.#own,
+        this.#childOptions,
       ),
     );
   }
 
   association(kind: "private" | "public", { zone, subnet }: ZoneSubnet, table: aws.RouteTable): void {
-    this.#keep(
+    this.#add(
       new aws.RouteTableAssociation(
         this.#child("association", kind, zone),
         { subnetId: subnet.id, routeTableId: table.id },
-        this.#own,
+        this.#childOptions,
       ),
     );
   }
 
   natGateway({ zone, subnet }: ZoneSubnet, gateway: aws.InternetGateway): aws.NatGateway {
-    // An address of the internet needs the gateway to it (EC2 API, AllocateAddress and CreateNatGateway).
-    const address = this.#keep(
+    // A public address needs the internet gateway (EC2 API, AllocateAddress and CreateNatGateway).
+    const address = this.#add(
       new aws.Eip(
         this.#child("nat-address", zone),
         { domain: "vpc", tags: this.#tags(`nat-${zone}`) },
-        // Whoever the cluster talks to may have it on a list.
-        pulumi.mergeOptions(this.#lasting, { dependsOn: [gateway] }),
+        // External services may have this address in an allow-list.
+        pulumi.mergeOptions(this.#protectedOptions, { dependsOn: [gateway] }),
       ),
     );
-    return this.#keep(
+    return this.#add(
       new aws.NatGateway(
         this.#child("nat", zone),
         { subnetId: subnet.id, allocationId: address.id, tags: this.#tags(`nat-${zone}`) },
-        pulumi.mergeOptions(this.#own, { dependsOn: [gateway] }),
+        pulumi.mergeOptions(this.#childOptions, { dependsOn: [gateway] }),
       ),
     );
   }
 
-  #keep<T extends pulumi.CustomResource>(resource: T): T {
-    this.made.push(resource);
+  #add<T extends pulumi.CustomResource>(resource: T): T {
+    this.resources.push(resource);
     return resource;
   }
 
@@ -232,22 +236,25 @@ class Build {
   }
 }
 
-type Ranges = readonly [string, ...string[]];
+type Cidrs = readonly [string, ...string[]];
 
-/** The VPC's ranges, unless the network cannot be. */
-function rangesOf(name: string, { name: tag, cidrs: [first, ...others], zones, nat }: NetworkArgs): Ranges {
+/** Validates the arguments and returns the VPC's CIDRs. */
+function validatedCidrs(
+  name: string,
+  { name: tag, cidrs: [first, ...others], zones, nat }: NetworkArgs,
+): Cidrs {
   const refusal = (problem: string): Error => new Error(`network '${name}' (${tag}) ${problem}`);
   const names = Object.keys(zones);
   const without = names.filter((zone) => zones[zone]?.public === undefined);
-  if (first === undefined) throw refusal("has no address range: give its cidrs");
-  if (names.length === 0) throw refusal("has no zone: give its zones");
+  if (first === undefined) throw refusal("has no CIDR: set cidrs");
+  if (names.length === 0) throw refusal("has no zone: set zones");
   if (nat && without.length > 0) {
     throw refusal(
-      `has NAT gateways and no public subnet for them in ${without.join(", ")}: give each zone a public range, or set nat to false`,
+      `has NAT gateways and no public subnet for them in ${without.join(", ")}: give each zone a public CIDR, or set nat to false`,
     );
   }
   return [first, ...others];
 }
 
-/** An address range in a resource's name, where a slash would read as a path. */
+/** Formats a CIDR for a resource name, in which a slash would look like a path. */
 export const slug = (cidr: string): string => cidr.replace("/", "-");

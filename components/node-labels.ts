@@ -1,15 +1,16 @@
 import * as kubernetes from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
+import { childOf } from "./child-options.ts";
 
 export interface NodeLabelsArgs {
   readonly key: string;
-  /** Node name to value. */
+  /** The label's value, by node name. */
   readonly values: Readonly<Record<string, string>>;
 }
 
 /**
- * One label on existing nodes, by server-side apply: only this field is owned, everything else on the node is left
- * alone, and the label goes when the resource goes.
+ * Sets one label on existing nodes with server-side apply. It owns only that field, and deleting the resource removes the
+ * label.
  */
 export class NodeLabels extends pulumi.ComponentResource {
   readonly patches: readonly kubernetes.core.v1.NodePatch[];
@@ -21,8 +22,7 @@ export class NodeLabels extends pulumi.ComponentResource {
         new kubernetes.core.v1.NodePatch(
           `${name}-${node}`,
           { metadata: { name: node, labels: { [args.key]: value } } },
-          // The engine records no dependency of a child on what its parent waits for: so each child waits itself.
-          { parent: this, dependsOn: opts?.dependsOn ?? [] },
+          childOf(this, opts),
         ),
     );
     this.registerOutputs({ key: args.key, values: args.values });

@@ -1,46 +1,47 @@
 import * as pulumi from "@pulumi/pulumi";
 import * as aws from "./aws.ts";
+import { childOf } from "./child-options.ts";
 import { slug } from "./network.ts";
 import { tagsOf } from "./tags.ts";
 
-/** One of the two VPCs; a `Network` is one. */
+/** One of the two VPCs. A `Network` satisfies this interface. */
 export interface PeeringSide {
   readonly vpcId: pulumi.Input<string>;
-  /** All its address ranges: each gets a route from the other side. */
+  /** All CIDRs of the VPC. The other VPC gets a route to each. */
   readonly cidrs: readonly string[];
-  /** Every route table in use, by a key that is stable: each gets a route to every range of the other side. */
+  /** Every route table in use, under a stable key. Each gets a route to every CIDR of the other VPC. */
   readonly routeTables: Readonly<Record<string, pulumi.Input<string>>>;
 }
 
 export interface PeeringArgs {
-  /** Its tag `Name`. */
+  /** The peering's `Name` tag. */
   readonly name: string;
   readonly clusterTag: string;
   readonly requester: PeeringSide;
   readonly accepter: PeeringSide;
-  /** Region of the accepter's VPC where it is another than the requester's (the provider's). */
+  /** Region of the accepter's VPC, if it differs from the requester's, which is the provider's region. */
   readonly accepterRegion?: string | undefined;
 }
 
 const SIDES = ["requester", "accepter"] as const;
 
 /**
- * Two VPCs of one account joined: accepted, with names resolved to private addresses both ways, and routes both ways in
- * every route table. All of that comes after the acceptance: DNS options and routes are refused on a peering that is not
- * active (hashicorp/terraform-provider-aws#3069, EC2 API, ModifyVpcPeeringConnectionOptions).
+ * Peers two VPCs of one account, with private DNS resolution in both directions and routes in every route table. DNS options
+ * and routes wait until the peering is accepted, because AWS rejects them on an inactive peering
+ * (hashicorp/terraform-provider-aws#3069; EC2 API, ModifyVpcPeeringConnectionOptions).
  */
 export class Peering extends pulumi.ComponentResource {
   /** Known when the connection has been accepted. */
   readonly connectionId: pulumi.Output<string>;
-  /** For `dependsOn` of what needs an active peering, e.g. rules that name the other side's security group. */
+  /** For `dependsOn` of resources that need an active peering, such as rules that reference the other VPC's security group. */
   readonly accepter: aws.VpcPeeringConnectionAccepter;
-  /** For `dependsOn`: everything, the routes among it. */
+  /** For `dependsOn`: all resources, including the routes. */
   readonly resources: readonly pulumi.CustomResource[];
 
   constructor(name: string, args: PeeringArgs, opts?: pulumi.ComponentResourceOptions) {
     super("cluster-migration:aws:Peering", name, {}, opts);
-    const own = { parent: this, dependsOn: opts?.dependsOn ?? [] };
-    // Both resources stand for one connection: with other tags here than there, each `up` would undo the other's.
+    const childOptions = childOf(this, opts);
+    // Both resources manage the same connection. With different tags, they would overwrite each other in every `up`.
     const tags = tagsOf(args.clusterTag, args.name);
     const inRegion = {
       requester: {},
@@ -54,14 +55,14 @@ export class Peering extends pulumi.ComponentResource {
         ...(args.accepterRegion === undefined ? {} : { peerRegion: args.accepterRegion }),
         tags,
       },
-      own,
+      childOptions,
     );
     this.accepter = new aws.VpcPeeringConnectionAccepter(
       `${name}-accepter`,
       { vpcPeeringConnectionId: connection.id, autoAccept: true, tags, ...inRegion.accepter },
-      own,
+      childOptions,
     );
-    // By the accepter's id, not the connection's: whoever uses it waits for the acceptance.
+    // Using the accepter's ID makes dependent resources wait until the peering is accepted.
     this.connectionId = this.accepter.id;
     const resolving = { allowRemoteVpcDnsResolution: true };
     const options = SIDES.map(
@@ -69,7 +70,7 @@ export class Peering extends pulumi.ComponentResource {
         new aws.PeeringConnectionOptions(
           `${name}-${side}-options`,
           { vpcPeeringConnectionId: this.connectionId, [side]: resolving, ...inRegion[side] },
-          own,
+          childOptions,
         ),
     );
     const routes = SIDES.flatMap((side) => {
@@ -85,7 +86,7 @@ export class Peering extends pulumi.ComponentResource {
                 vpcPeeringConnectionId: this.connectionId,
                 ...inRegion[side],
               },
-              own,
+              childOptions,
             ),
         ),
       );

@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { suffixed } from "../analysis/vpc/names.ts";
 import * as aws from "./aws.ts";
+import { childOf } from "./child-options.ts";
 import { networkBalancer, type BalancerHealthCheck } from "./network-balancer.ts";
 import { slug } from "./network.ts";
 import { tagsOf } from "./tags.ts";
@@ -16,53 +17,53 @@ export interface SharedNames {
 
 export interface SharedIngress {
   readonly listenerPort: number;
-  /** Of the ingress controller's Service. */
+  /** The NodePort of the ingress controller's Service. */
   readonly nodePort: number;
-  /** False: internet-facing, which needs subnets with a route to an internet gateway. */
+  /** If false, the load balancer is internet-facing and needs subnets with a route to an internet gateway. */
   readonly internal: boolean;
   readonly healthCheck: BalancerHealthCheck;
-  /** How long an established connection to a deregistered target may go on. */
+  /** How long an established connection to a deregistered target may stay open. */
   readonly deregistrationDelaySeconds: number;
-  /** As for a network balancer. */
+  /** See `NetworkBalancerArgs` for this setting and the next three. */
   readonly preserveClientIp?: boolean | undefined;
   readonly proxyProtocol?: boolean | undefined;
   readonly crossZone?: boolean | undefined;
   readonly idleTimeoutSeconds?: number | undefined;
-  /** Of the load balancer: ids, one in each zone. */
+  /** The load balancer's subnet IDs, one for each zone. */
   readonly subnets: readonly pulumi.Input<string>[];
 }
 
 export interface SharedWorkersArgs {
   readonly clusterTag: string;
-  /** Appended to the names of what there may be twice; empty: the names as they are. */
+  /** Appended to the names of resources that exist twice during a migration. May be empty. */
   readonly suffix: string;
-  /** Without the suffix. */
+  /** The names without the suffix. */
   readonly names: SharedNames;
-  /** Of the VPC that all this is in. Its own ranges reach the node port: the load balancer's health checks come from there. */
+  /** The VPC. Its CIDRs may reach the NodePort, because the load balancer's health checks come from them. */
   readonly network: { readonly vpcId: pulumi.Input<string>; readonly cidrs: readonly string[] };
   readonly ingress: SharedIngress;
   /**
-   * Other ranges that reach the node port. A network load balancer hands on its clients' addresses, so an internet-facing one
+   * Other CIDRs that may reach the NodePort. A Network Load Balancer preserves client addresses, so an internet-facing one
    * needs 0.0.0.0/0 here.
    */
   readonly admitsCidrs: readonly string[];
   /**
-   * Ranges that reach every port: such as the control plane's where it has no group to name, since kubelets, webhooks and a pod
-   * network have ports of their own.
+   * CIDRs that may reach every port, such as those of a control plane without a security group to reference. Kubelets,
+   * webhooks and the pod network all use different ports.
    */
   readonly trustedCidrs?: readonly string[];
-  /** Whether the instance profile and its role are made here; if not, `instanceProfile` names the one that is used. */
+  /** Whether this component creates the instance profile and its role. If not, `instanceProfile` names an existing one. */
   readonly createInstanceProfile: boolean;
   readonly instanceProfile?: pulumi.Input<string>;
-  /** ARNs. */
+  /** Policy ARNs. */
   readonly managedPolicies: readonly string[];
-  /** Name to document. */
+  /** Policy documents by name. */
   readonly inlinePolicies: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
   /** The engine refuses to delete or replace them. */
   readonly protect: { readonly balancer: boolean; readonly iam: boolean };
   /**
-   * The component of this type that owned the IAM resources in the stack's state, by its Pulumi name and URN: they are taken
-   * over by aliases, not made anew.
+   * The Pulumi name and URN of the `SharedWorkers` that owns the IAM resources in the stack's state. This component takes
+   * them over through aliases instead of recreating them.
    */
   readonly iamAliasOf?: { readonly name: string; readonly urn: pulumi.Input<pulumi.URN> };
 }
@@ -70,12 +71,15 @@ export interface SharedWorkersArgs {
 export const SHARED_WORKERS_TYPE = "cluster-migration:aws:SharedWorkers";
 
 /**
- * A provider deletes what has a fixed name before it makes its replacement, since both cannot have the name (pulumi/pulumi-aws#4220).
- * Told not to, it fails at the new one's name and the old one goes on serving.
+ * By default the provider deletes a resource with a fixed name before it creates the replacement (pulumi/pulumi-aws#4220).
+ * With this option, the replacement fails on the name conflict and the old resource keeps serving.
  */
-const NEVER_GONE_BEFORE_REPLACED = { deleteBeforeReplace: false } as const;
+const CREATE_BEFORE_DELETE = { deleteBeforeReplace: false } as const;
 
-/** What the workers of one VPC share: security group, load balancer of the ingress, and, unless it is elsewhere, the IAM identity. */
+/**
+ * The resources that the workers of one VPC share: a security group, the ingress load balancer and optionally the IAM
+ * resources.
+ */
 export class SharedWorkers extends pulumi.ComponentResource {
   readonly securityGroupId: pulumi.Output<string>;
   readonly instanceProfileName: pulumi.Output<string>;
@@ -84,17 +88,17 @@ export class SharedWorkers extends pulumi.ComponentResource {
   readonly loadBalancerDnsName: pulumi.Output<string>;
   /** For `dependsOn`: everything. */
   readonly resources: readonly pulumi.CustomResource[];
-  /** Those of IAM: none where the instance profile is not made here. */
+  /** Empty if this component does not create the instance profile. */
   readonly iamResources: readonly pulumi.CustomResource[];
 
-  /** @throws Error where the instance profile is neither made here nor named, or both. */
+  /** @throws Error unless exactly one of `createInstanceProfile` and `instanceProfile` is set */
   constructor(name: string, args: SharedWorkersArgs, opts?: pulumi.ComponentResourceOptions) {
     refuseUnlessOneProfile(name, args);
     super(SHARED_WORKERS_TYPE, name, {}, opts);
-    const own = { parent: this, dependsOn: opts?.dependsOn ?? [] };
-    const group = securityGroup(name, args, own);
-    const balancer = ingressBalancer(name, args, own);
-    const identity = args.createInstanceProfile ? workerIdentity(name, args, own) : null;
+    const childOptions = childOf(this, opts);
+    const group = securityGroup(name, args, childOptions);
+    const balancer = ingressBalancer(name, args, childOptions);
+    const identity = args.createInstanceProfile ? workerIdentity(name, args, childOptions) : null;
     this.securityGroupId = group[0].id;
     this.targetGroupArn = balancer.targetGroup.arn;
     this.loadBalancerArn = balancer.loadBalancer.arn;
@@ -117,15 +121,15 @@ function refuseUnlessOneProfile(name: string, args: SharedWorkersArgs): void {
   if (args.createInstanceProfile !== named) return;
   throw new Error(
     `shared workers '${name}': createInstanceProfile is ${args.createInstanceProfile}, and instanceProfile is ${named ? "given" : "not given"}: ` +
-      "an instance profile is either made here or named",
+      "either create an instance profile or name an existing one",
   );
 }
 
-/** The group, and its rules. */
+/** Returns the security group, followed by its rules. */
 function securityGroup(
   name: string,
   args: SharedWorkersArgs,
-  own: pulumi.CustomResourceOptions,
+  childOptions: pulumi.CustomResourceOptions,
 ): [aws.SecurityGroup, ...pulumi.CustomResource[]] {
   const { clusterTag, ingress, network } = args;
   const groupName = suffixed(args.names.securityGroup, args.suffix);
@@ -137,15 +141,15 @@ function securityGroup(
       vpcId: network.vpcId,
       tags: tagsOf(clusterTag, groupName),
     },
-    // AWS never changes a description: a group that exists keeps its own, whoever wrote it.
-    pulumi.mergeOptions(own, { ...NEVER_GONE_BEFORE_REPLACED, ignoreChanges: ["description"] }),
+    // AWS cannot change a description, so an existing group keeps the one that it has.
+    pulumi.mergeOptions(childOptions, { ...CREATE_BEFORE_DELETE, ignoreChanges: ["description"] }),
   );
   const rule = (part: string, description: string) => ({
     securityGroupId: group.id,
     description,
     tags: tagsOf(clusterTag, `${groupName}-${part}`),
   });
-  const fromAny = (
+  const allowAllPorts = (
     part: string,
     description: string,
     from: Pick<aws.SecurityGroupIngressRuleArgs, "referencedSecurityGroupId" | "cidrIpv4">,
@@ -153,9 +157,9 @@ function securityGroup(
     new aws.SecurityGroupIngressRule(
       `${name}-ingress-${part}`,
       { ...rule(part, description), ...from, ipProtocol: "-1" },
-      own,
+      childOptions,
     );
-  const fromRange = (part: string, one: { port: number; description: string; cidr: string }) =>
+  const allowPort = (part: string, one: { port: number; description: string; cidr: string }) =>
     new aws.SecurityGroupIngressRule(
       `${name}-ingress-${part}`,
       {
@@ -165,35 +169,35 @@ function securityGroup(
         fromPort: one.port,
         toPort: one.port,
       },
-      own,
+      childOptions,
     );
   const out = new aws.SecurityGroupEgressRule(
     `${name}-egress`,
     { ...rule("egress", "Everywhere"), cidrIpv4: "0.0.0.0/0", ipProtocol: "-1" },
-    own,
+    childOptions,
   );
   const open: readonly [port: number, description: string, cidrs: readonly string[]][] = [
     [ingress.healthCheck.port ?? ingress.nodePort, "Health checks", network.cidrs],
     [ingress.nodePort, "Ingress by node port", [...network.cidrs, ...args.admitsCidrs]],
   ];
-  // AWS takes no rule twice, and health checks mostly go to the node port itself.
-  const once = new Map(
+  // AWS rejects duplicate rules, and health checks usually use the NodePort too.
+  const uniqueRules = new Map(
     open.flatMap(([port, description, cidrs]) =>
       cidrs.map((cidr) => [`${port}-${slug(cidr)}`, { port, description, cidr }] as const),
     ),
   );
   return [
     group,
-    fromAny("workers", "Among workers", { referencedSecurityGroupId: group.id }),
+    allowAllPorts("workers", "Among workers", { referencedSecurityGroupId: group.id }),
     ...(args.trustedCidrs ?? []).map((cidrIpv4) =>
-      fromAny(`all-${slug(cidrIpv4)}`, "Every port", { cidrIpv4 }),
+      allowAllPorts(`all-${slug(cidrIpv4)}`, "Every port", { cidrIpv4 }),
     ),
-    ...[...once].map(([part, one]) => fromRange(part, one)),
+    ...[...uniqueRules].map(([part, one]) => allowPort(part, one)),
     out,
   ];
 }
 
-function ingressBalancer(name: string, args: SharedWorkersArgs, own: pulumi.CustomResourceOptions) {
+function ingressBalancer(name: string, args: SharedWorkersArgs, childOptions: pulumi.CustomResourceOptions) {
   const { clusterTag, ingress, network } = args;
   return networkBalancer(
     name,
@@ -213,23 +217,23 @@ function ingressBalancer(name: string, args: SharedWorkersArgs, own: pulumi.Cust
       crossZone: ingress.crossZone,
       idleTimeoutSeconds: ingress.idleTimeoutSeconds,
     },
-    pulumi.mergeOptions(own, { ...NEVER_GONE_BEFORE_REPLACED, protect: args.protect.balancer }),
+    pulumi.mergeOptions(childOptions, { ...CREATE_BEFORE_DELETE, protect: args.protect.balancer }),
   );
 }
 
-const MAY_BE_ASSUMED_BY_INSTANCES = JSON.stringify({
+const EC2_TRUST_POLICY = JSON.stringify({
   Version: "2012-10-17",
   Statement: [{ Effect: "Allow", Principal: { Service: "ec2.amazonaws.com" }, Action: "sts:AssumeRole" }],
 });
 
-function workerIdentity(name: string, args: SharedWorkersArgs, own: pulumi.CustomResourceOptions) {
+function workerIdentity(name: string, args: SharedWorkersArgs, childOptions: pulumi.CustomResourceOptions) {
   const { clusterTag, names, iamAliasOf: former } = args;
-  /** Name and options of a child, whoever owned it before. */
+  /** Returns a child's name and options, with an alias if another component owned it before. */
   const child = (part: string): [string, pulumi.CustomResourceOptions] => [
     `${name}-${part}`,
     {
-      ...own,
-      ...NEVER_GONE_BEFORE_REPLACED,
+      ...childOptions,
+      ...CREATE_BEFORE_DELETE,
       protect: args.protect.iam,
       ...(former === undefined ? {} : { aliases: [{ name: `${former.name}-${part}`, parent: former.urn }] }),
     },
@@ -239,7 +243,7 @@ function workerIdentity(name: string, args: SharedWorkersArgs, own: pulumi.Custo
     roleName,
     {
       name: names.role,
-      assumeRolePolicy: MAY_BE_ASSUMED_BY_INSTANCES,
+      assumeRolePolicy: EC2_TRUST_POLICY,
       tags: tagsOf(clusterTag, names.role),
     },
     roleOptions,
@@ -269,7 +273,7 @@ function workerIdentity(name: string, args: SharedWorkersArgs, own: pulumi.Custo
   return { profile, all: [role, ...managed, ...inline, profile] };
 }
 
-/** By the whole ARN, not by place in the list: in another order the same policies are attached. */
+/** Names an attachment after the policy's ARN, so that reordering the list changes nothing. */
 const policySlug = (arn: string): string =>
   arn
     .split(":")

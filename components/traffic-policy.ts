@@ -1,5 +1,6 @@
 import * as kubernetes from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
+import { childOf } from "./child-options.ts";
 
 export interface TrafficPolicyArgs {
   readonly namespace: string;
@@ -8,20 +9,19 @@ export interface TrafficPolicyArgs {
   readonly policy: "Cluster" | "Local";
 }
 
-/** Owner of the field in the Service's `managedFields`: always the same, so that a patch declared anew is no stranger to the first. */
+/** The field manager in the Service's `managedFields`. It is fixed, so that a recreated patch still owns the field. */
 export const TRAFFIC_POLICY_OWNER = "cluster-migration-traffic-policy";
 
 /**
- * `externalTrafficPolicy` of a Service that somebody else made, by server-side apply: only this field is owned, and taken
- * from whoever owned it.
+ * Sets `externalTrafficPolicy` on an existing Service with server-side apply. It takes over only this field from its
+ * previous manager.
  *
- * When this resource goes, the field stays as it was last set. Deleting a patch would give the field up, and the API server would
- * fill in its default, `Cluster`, whatever stood there before the patch (kubernetes.io, Server-Side Apply; pulumi-kubernetes,
- * Patch resources): traffic would change its way in an `up` that shows a deletion only. So the way back to another policy
- * is to declare it, not to leave this out.
+ * Removing this resource keeps the last value. Deleting the patch would release the field, and the API server would reset it
+ * to `Cluster` regardless of its original value (kubernetes.io, Server-Side Apply; pulumi-kubernetes, Patch resources). That
+ * would reroute traffic in an `up` that shows only a deletion. To restore a policy, declare it.
  */
 export class TrafficPolicy extends pulumi.ComponentResource {
-  /** For `dependsOn`. The API server has the policy then; kube-proxy follows a moment later. */
+  /** For `dependsOn`. Once it is applied, the API server has the policy; kube-proxy follows a moment later. */
   readonly resource: kubernetes.core.v1.ServicePatch;
 
   constructor(name: string, args: TrafficPolicyArgs, opts?: pulumi.ComponentResourceOptions) {
@@ -42,8 +42,7 @@ export class TrafficPolicy extends pulumi.ComponentResource {
         },
         spec: { externalTrafficPolicy: args.policy },
       },
-      // The engine records no dependency of a child on what its parent waits for: so each child waits itself.
-      { parent: this, dependsOn: opts?.dependsOn ?? [], retainOnDelete: true },
+      { ...childOf(this, opts), retainOnDelete: true },
     );
     this.registerOutputs({ policy: args.policy });
   }

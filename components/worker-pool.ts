@@ -1,10 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
 import * as aws from "./aws.ts";
+import { childOf } from "./child-options.ts";
 import { groupTimeouts } from "./group-timeouts.ts";
 import { tagsOf, type Tags } from "./tags.ts";
 
 export interface PoolGroup {
-  /** In AWS: of the Auto Scaling group and of its launch template. */
+  /** Name of the Auto Scaling group and its launch template. */
   readonly name: string;
   readonly zone: string;
   readonly purchase: "on-demand" | "spot";
@@ -12,65 +13,69 @@ export interface PoolGroup {
 }
 
 export interface WorkerPoolArgs {
-  /** Its name, in tags and in the Pulumi names of its groups. */
+  /** The pool's name, used in tags and in the Pulumi names of its groups. */
   readonly pool: string;
   readonly clusterTag: string;
   /** One for each zone and purchase option. */
   readonly groups: readonly PoolGroup[];
-  /** The first is the launch template's; the others may be launched in its place. */
+  /** The launch template uses the first type. The group may launch the others instead. */
   readonly instanceTypes: readonly string[];
-  /** Of each group, in instances. `desired` counts when the group is made: afterwards autoscaler and drain own it. */
+  /** Instances in each group. `desired` applies only at creation; afterwards the autoscaler and the drain control it. */
   readonly size: { readonly min: number; readonly desired: number; readonly max: number };
-  /** In the place of `size.min`, below which neither AWS nor an autoscaler ends an instance: 0 lets a group be emptied. */
+  /** Overrides `size.min`. Neither AWS nor an autoscaler terminates instances below the minimum, so a drain needs 0. */
   readonly minSize?: number | undefined;
   /** AMI id. */
   readonly image: string;
-  /** Root volume, under the name that the image has for it. Left out: as the image has it. */
+  /** The root volume, under the image's device name. Defaults to the image's settings. */
   readonly disk?: { readonly device: string; readonly gib: number } | undefined;
   /** Plain text. */
   readonly userData: string;
   readonly instanceProfileName: pulumi.Input<string>;
   readonly securityGroupIds: readonly pulumi.Input<string>[];
-  /** Besides those by which this program finds them: on groups, launch templates, instances and volumes. */
+  /** Tags for groups, launch templates, instances and volumes, added to the tags by which this program finds them. */
   readonly tags: Tags;
   /** A command has added a tag to the groups. The provider would remove it, so the engine ignores their tags. */
   readonly keepsGroupTags?: boolean;
-  /** Every instance is registered there by its group. */
+  /** Each Auto Scaling group registers its instances with these target groups. */
   readonly targetGroupArns: readonly pulumi.Input<string>[];
   /** The longest deregistration delay of these target groups. Default: 300, as in AWS. */
   readonly deregistrationDelaySeconds?: number;
-  /** e.g. `AZRebalance` (Auto Scaling API, SuspendProcesses). */
+  /** Process names such as `AZRebalance` (Auto Scaling API, SuspendProcesses). */
   readonly suspendedProcesses: readonly string[];
-  /** The engine refuses to delete or replace a group, which would end its instances with all that runs on them. */
+  /** The engine refuses to delete or replace a group, which would terminate its instances and their pods. */
   readonly protect: boolean;
 }
 
-/** Tag on groups, instances and volumes with the pool's name. */
+/** The tag that holds the pool's name on groups, instances and volumes. */
 export const POOL_TAG = "pool";
 
 /**
- * One worker pool: an Auto Scaling group with a launch template of its own in each zone, for each purchase option. A change
- * of the template is for instances launched from then on; those that run stay as they are.
+ * One worker pool: an Auto Scaling group and a launch template for each zone and purchase option. Changing a template
+ * affects only instances that launch afterwards.
  */
 export class WorkerPool extends pulumi.ComponentResource {
   readonly groups: readonly { readonly name: string; readonly resource: aws.AutoScalingGroup }[];
-  /** For `dependsOn`: launch templates and groups. A group that is there may still have no instance. */
+  /** For `dependsOn`: launch templates and groups. A group can exist before its instances do. */
   readonly resources: readonly pulumi.CustomResource[];
 
-  /** @throws Error where no instance type is given. */
+  /** @throws Error if no instance type is given. */
   constructor(name: string, args: WorkerPoolArgs, opts?: pulumi.ComponentResourceOptions) {
     const [firstType] = args.instanceTypes;
     if (firstType === undefined)
       throw new Error(`pool '${args.pool}' has no instance type: give at least one`);
     super("cluster-migration:aws:WorkerPool", name, {}, opts);
-    const own = { parent: this, dependsOn: opts?.dependsOn ?? [] };
-    const made = args.groups.map((group) => {
+    const childOptions = childOf(this, opts);
+    const declared = args.groups.map((group) => {
       const child = `${name}-${group.zone}-${group.purchase}`;
-      const template = launchTemplate(child, args, group, firstType, own);
-      return { name: group.name, template, resource: autoScalingGroup(child, args, group, template, own) };
+      const template = launchTemplate(child, args, group, firstType, childOptions);
+      return {
+        name: group.name,
+        template,
+        resource: autoScalingGroup(child, args, group, template, childOptions),
+      };
     });
-    this.groups = made.map(({ name: group, resource }) => ({ name: group, resource }));
-    this.resources = made.flatMap(({ template, resource }) => [template, resource]);
+    this.groups = declared.map(({ name: group, resource }) => ({ name: group, resource }));
+    this.resources = declared.flatMap(({ template, resource }) => [template, resource]);
     this.registerOutputs({ groups: this.groups.map((group) => group.name) });
   }
 }
@@ -83,7 +88,7 @@ function launchTemplate(
   args: WorkerPoolArgs,
   group: PoolGroup,
   instanceType: string,
-  own: pulumi.CustomResourceOptions,
+  childOptions: pulumi.CustomResourceOptions,
 ): aws.LaunchTemplate {
   return new aws.LaunchTemplate(
     `${child}-template`,
@@ -98,14 +103,14 @@ function launchTemplate(
       metadataOptions: {
         httpEndpoint: "enabled",
         httpTokens: "required",
-        // Pods on a network of their own are one hop further away, and some live on the instance's role.
+        // Pods outside the host network are one hop further away, and some rely on the instance's role.
         httpPutResponseHopLimit: 2,
       },
-      // Instances get theirs from the group; nobody else tags their volumes.
+      // Instances inherit the group's tags, but their volumes do not.
       tagSpecifications: [{ resourceType: "volume", tags: poolTags(args, group) }],
       tags: poolTags(args, group),
     },
-    pulumi.mergeOptions(own, { deleteBeforeReplace: false }),
+    pulumi.mergeOptions(childOptions, { deleteBeforeReplace: false }),
   );
 }
 
@@ -119,7 +124,7 @@ function autoScalingGroup(
   args: WorkerPoolArgs,
   group: PoolGroup,
   template: aws.LaunchTemplate,
-  own: pulumi.CustomResourceOptions,
+  childOptions: pulumi.CustomResourceOptions,
 ): aws.AutoScalingGroup {
   return new aws.AutoScalingGroup(
     `${child}-group`,
@@ -129,12 +134,12 @@ function autoScalingGroup(
       desiredCapacity: args.size.desired,
       maxSize: args.size.max,
       vpcZoneIdentifiers: [group.subnetId],
-      ...launching(args, group, template),
+      ...launchSettings(args, group, template),
       targetGroupArns: [...args.targetGroupArns],
-      // By the load balancer's checks, a node without an ingress pod would be ended and launched anew for ever.
+      // With load balancer health checks, AWS would keep replacing every node that has no ingress pod.
       healthCheckType: "EC2",
       suspendedProcesses: [...args.suspendedProcesses],
-      // The engine makes the groups of all pools first; whoever needs their nodes Ready checks that in the cluster.
+      // The engine creates all groups without waiting. Callers check in the cluster that the nodes are Ready.
       waitForCapacityTimeout: "0",
       tags: Object.entries(poolTags(args, group)).map(([key, value]) => ({
         key,
@@ -142,7 +147,7 @@ function autoScalingGroup(
         propagateAtLaunch: true,
       })),
     },
-    pulumi.mergeOptions(own, {
+    pulumi.mergeOptions(childOptions, {
       protect: args.protect,
       deleteBeforeReplace: false,
       ignoreChanges: ["desiredCapacity", ...(args.keepsGroupTags === true ? ["tags"] : [])],
@@ -151,8 +156,8 @@ function autoScalingGroup(
   );
 }
 
-/** `$Latest`: a new version of the template is used without a change of the group. */
-function launching(
+/** With `$Latest`, a new template version takes effect without a change to the group. */
+function launchSettings(
   { instanceTypes }: WorkerPoolArgs,
   { purchase }: PoolGroup,
   template: aws.LaunchTemplate,

@@ -1,8 +1,8 @@
-/** Takes what exists already into the program instead of making it. */
+/** Imports existing resources instead of creating them. */
 import * as pulumi from "@pulumi/pulumi";
 import { didYouMean } from "../../analysis/support/suggest.ts";
 import { keptPaths } from "../../components/keep-existing.ts";
-import { adoptedGroup } from "./launching.ts";
+import { adoptedGroup } from "./adopted-group.ts";
 import {
   foreignTargetGroups,
   GROUP,
@@ -22,13 +22,13 @@ export class Adoption {
   readonly #observed: Observed;
   readonly #seen = new Set<string>();
 
-  /** @param ids  Pulumi name to the id of what exists */
+  /** @param ids  the IDs of existing resources, by Pulumi name */
   constructor(ids: Readonly<Record<string, string>>, observed: Observed) {
     this.#ids = ids;
     this.#observed = observed;
   }
 
-  /** For a component's options: its children inherit it. */
+  /** Pass this in a component's options, so that its children inherit it. */
   get transformation(): pulumi.ResourceTransformation {
     return this.#transformation((_, name) => {
       this.#seen.add(name);
@@ -38,18 +38,19 @@ export class Adoption {
   }
 
   /**
-   * For a component that has taken over what another one adopted. Nothing is imported again: an import id may differ from the id in the
-   * state, and the engine would replace the resource.
-   * @param formerName  under which a resource was adopted; null for one that was made here, whatever its name was once given to
+   * Keeps the settings of resources that were adopted earlier, possibly by another component. It does not import them again,
+   * because an import ID may differ from the ID in the state, and the engine would then replace the resource.
+   * @param formerName  returns the name under which a resource was adopted; null if this program created it, even under a
+   * reused name
    */
-  takenOver(formerName: (type: string, name: string) => string | null): pulumi.ResourceTransformation {
+  alreadyAdopted(formerName: (type: string, name: string) => string | null): pulumi.ResourceTransformation {
     return this.#transformation((type, name) => {
       const former = formerName(type, name);
       return former !== null && Object.hasOwn(this.#ids, former) ? {} : null;
     });
   }
 
-  /** @param adopted  options of a resource that was adopted; null for any other */
+  /** @param adopted  returns the extra options of an adopted resource; null for any other resource */
   #transformation(
     adopted: (type: string, name: string) => pulumi.CustomResourceOptions | null,
   ): pulumi.ResourceTransformation {
@@ -68,7 +69,7 @@ export class Adoption {
     };
   }
 
-  /** Adds the entries of others to a group's lists. */
+  /** Keeps the target groups and suspended processes that others have added to an Auto Scaling group. */
   #sharedLists(name: string, inputs: Inputs, adopted: pulumi.CustomResourceOptions | null): Inputs {
     const recorded = this.#observed.recorded?.get(name);
     const suspended = suspendedProcesses(inputs, recorded, adopted !== null);
@@ -85,8 +86,8 @@ export class Adoption {
   }
 
   /**
-   * A name that no resource has is a typing error, after which the resource meant would be made a second time. Known
-   * only when all are declared: the preview says it, before anything is made.
+   * An unknown name in `vpc.adopt` is a typo, and the intended resource would be created as a duplicate. Call this after all
+   * resources are declared; the preview then fails before anything is created.
    */
   refuseUnknown(): void {
     const unknown = Object.keys(this.#ids).filter((name) => !this.#seen.has(name));

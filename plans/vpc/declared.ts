@@ -1,6 +1,7 @@
 /**
- * What the program takes over in AWS, without an engine: `node plans/vpc/declared.ts` reads the plan's settings as JSON from its
- * standard input and writes the resources as JSON. A process of its own, since the SDK has one engine to talk to.
+ * Lists the AWS resources that the program adopts, without running an engine. `node plans/vpc/declared.ts` reads the plan's
+ * config as JSON from stdin and writes the resources as JSON. It runs as a separate process, because the Pulumi SDK supports
+ * one engine per process.
  */
 import { text } from "node:stream/consumers";
 import * as kubernetes from "@pulumi/kubernetes";
@@ -9,22 +10,23 @@ import { NO_INVENTORY } from "../../analysis/world.ts";
 import { OUTPUTS, referenceTo, type DeclaredResource } from "../../analysis/adoption/declared.ts";
 import { VpcConfig } from "../../config/vpc.ts";
 import { adoptedNames } from "./control-plane/names.ts";
-import { movingOf } from "./control-plane/settings.ts";
+import { moveSettingsOf } from "./control-plane/settings.ts";
 import { settle, type Settings } from "./settings.ts";
-import { FIRST_STAGE } from "./stages.ts";
+import { baseline } from "./stages/baseline.ts";
+import { controlPlane } from "./stages/control-plane.ts";
 import { declareStanding } from "./standing.ts";
 
 /**
- * All of stage `baseline`, and where the control plane moves, what stage `control-plane` takes over. Without `adopt`: what it names is
- * declared like the rest.
+ * Returns all resources of stage `baseline`, plus the ones that `control-plane` adopts if the plan has that stage. Ignores
+ * `vpc.adopt`.
  */
 export async function declaredForAdoption(config: VpcConfig): Promise<DeclaredResource[]> {
   const settings = settle({ ...config, adopt: {} });
-  const moving = movingOf(settings);
-  const baseline = await declaredAt(settings, FIRST_STAGE);
+  const moving = moveSettingsOf(settings);
+  const workers = await declaredAt(settings, baseline.name);
   const later = new Set((moving === null ? [] : adoptedNames(moving)).map(({ urn }) => urn));
-  const all = moving === null ? [] : await declaredAt(settings, "control-plane");
-  return [...baseline, ...all.filter(({ name }) => later.has(name))].sort((a, b) =>
+  const all = moving === null ? [] : await declaredAt(settings, controlPlane.name);
+  return [...workers, ...all.filter(({ name }) => later.has(name))].sort((a, b) =>
     a.name < b.name ? -1 : 1,
   );
 }
@@ -41,13 +43,13 @@ async function declaredAt(settings: Settings, name: string): Promise<readonly De
         return { id: referenceTo("id", name), state: { ...given, ...outputs } };
       },
       call: ({ token }) => {
-        throw new Error(`nobody answers ${token} here`);
+        throw new Error(`unexpected provider call ${token}`);
       },
     },
     "cluster-migration",
   );
   declareStanding(settings, null, {
-    // Only its name is looked at.
+    // Only the stage's name is used.
     stage: { name, does: "", gate: [], check: [], undo: { possible: true, how: "" }, sideEffects: [] },
     provider: new kubernetes.Provider("cluster"),
     begun: [],

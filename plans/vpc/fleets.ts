@@ -1,6 +1,6 @@
-/** Declares the workers that stand at a stage: what each fleet shares, its pools, and who admits whom. */
+/** Declares the workers at a stage: each fleet's shared resources, its pools and the rules between security groups. */
 import * as pulumi from "@pulumi/pulumi";
-import { placeOf, type Fleet } from "../../analysis/vpc/groups.ts";
+import { placeOf, type Fleet, type PlaceName } from "../../analysis/vpc/groups.ts";
 import { renderUserData } from "../../analysis/vpc/user-data.ts";
 import { GroupAdmission, type AdmittedGroup } from "../../components/group-admission.ts";
 import type { Network } from "../../components/network.ts";
@@ -9,16 +9,16 @@ import { SHARED_WORKERS_TYPE, SharedWorkers } from "../../components/shared-work
 import { WorkerPool } from "../../components/worker-pool.ts";
 import type { PoolConfig } from "../../config/vpc.ts";
 import type { Adoption } from "./adoption.ts";
-import { QUIET } from "./demands.ts";
+import { QUIET } from "./processes.ts";
 import type { FleetNames, Settings } from "./settings.ts";
-import type { Shape, Side } from "./shape.ts";
+import type { Shape } from "./shape.ts";
 
 export interface FleetsArgs {
   readonly settings: Settings;
   readonly shape: Shape;
-  /** Template; null for the default one. */
+  /** The user data template; null for the default. */
   readonly userData: string | null;
-  readonly networks: Readonly<Partial<Record<Side, Network>>>;
+  readonly networks: Readonly<Partial<Record<PlaceName, Network>>>;
   readonly peering: Peering | null;
   readonly adoption: Adoption;
   readonly options: pulumi.ComponentResourceOptions;
@@ -33,12 +33,12 @@ export class Fleets {
     this.#args = args;
     const { shared, iamOwner, pools } = args.shape;
     // The owner of the instance profile comes first: the others use its profile.
-    const made = new Map<Fleet, SharedWorkers>();
+    const declared = new Map<Fleet, SharedWorkers>();
     for (const fleet of [iamOwner, ...shared.filter((one) => one !== iamOwner)])
-      made.set(fleet, this.#sharedOf(fleet, made.get(iamOwner) ?? null));
-    this.#shared = made;
-    this.#admitEachOther();
-    this.#admitControlPlane();
+      declared.set(fleet, this.#sharedOf(fleet, declared.get(iamOwner) ?? null));
+    this.#shared = declared;
+    this.#allowEachOther();
+    this.#allowControlPlane();
     for (const fleet of pools) for (const pool of args.settings.config.pools) this.#pool(pool, fleet);
   }
 
@@ -47,15 +47,15 @@ export class Fleets {
     return this.#resources;
   }
 
-  /** What the workers of a fleet share, where it stands. */
+  /** Returns a fleet's shared resources, which must exist at this stage. */
   shared(fleet: Fleet): SharedWorkers {
     const found = this.#shared.get(fleet);
-    if (found === undefined) throw new RangeError(`nothing of the fleet '${fleet}' stands`);
+    if (found === undefined) throw new RangeError(`fleet '${fleet}' is not declared`);
     return found;
   }
 
   /** Security groups of the workers in a VPC. */
-  groupsIn(side: Side): readonly AdmittedGroup[] {
+  groupsIn(side: PlaceName): readonly AdmittedGroup[] {
     return [...this.#shared.keys()]
       .filter((fleet) => placeOf(fleet) === side)
       .map((fleet) => this.#groupOf(fleet));
@@ -65,7 +65,7 @@ export class Fleets {
     const { shape, settings } = this.#args;
     const { config, fleets } = settings;
     const { workers, ingress } = config;
-    const { suffix, place } = fleets[fleet];
+    const { suffix, vpc } = fleets[fleet];
     const side = placeOf(fleet);
     const network = this.#networkOf(fleet);
     const owns = shape.iamOwner === fleet;
@@ -85,22 +85,22 @@ export class Fleets {
         createInstanceProfile: owns,
         managedPolicies: workers.managedPolicies,
         inlinePolicies: workers.inlinePolicies,
-        network: { vpcId: network.vpcId, cidrs: place.cidrs },
+        network: { vpcId: network.vpcId, cidrs: vpc.cidrs },
         ingress: {
           ...ingress,
           subnets: Object.values(ingress.internal ? network.privateSubnets : network.publicSubnets),
         },
         admitsCidrs: [
-          // Over the peering; the balancer of the one side never has targets in the other, pods and nodes talk.
+          // Pods and nodes talk across the peering, although a load balancer never has targets in the other VPC.
           ...(side === "old" ? config.new.cidrs : shape.networks.includes("old") ? config.old.cidrs : []),
           ...ingress.admits,
           ...(ingress.internal ? [] : ["0.0.0.0/0"]),
         ],
-        // The old group has its own rules for the control plane, whoever wrote them.
-        trustedCidrs: side === "new" && shape.controlPlaneAdmitted ? config.controlPlane.cidrs : [],
+        // The old security group already has rules for the control plane.
+        trustedCidrs: side === "new" && shape.controlPlaneAllowed ? config.controlPlane.cidrs : [],
         protect: { balancer: shape.protects.balancers.includes(fleet), iam: owns },
         ...(profileOf === null ? {} : { instanceProfile: profileOf.instanceProfileName }),
-        // By its URN, since the component itself is declared after the one that takes over.
+        // The alias uses a URN, because the previous owner is declared after the new one.
         ...(former === null
           ? {}
           : { iamAliasOf: { name: former, urn: pulumi.createUrn(former, SHARED_WORKERS_TYPE) } }),
@@ -111,26 +111,26 @@ export class Fleets {
     return shared;
   }
 
-  /** Pods and nodes of two fleets talk while both are there. */
-  #admitEachOther(): void {
-    const [leaving, taking] = this.#args.shape.shared;
-    if (leaving === undefined || taking === undefined) return;
-    const between = placeOf(leaving) !== placeOf(taking);
-    this.#admission("workers-admission", [this.#groupOf(leaving), this.#groupOf(taking)], between);
+  /** While two fleets exist, their pods and nodes must reach each other. */
+  #allowEachOther(): void {
+    const [oldFleet, newFleet] = this.#args.shape.shared;
+    if (oldFleet === undefined || newFleet === undefined) return;
+    const acrossVpcs = placeOf(oldFleet) !== placeOf(newFleet);
+    this.#allowTraffic("workers-admission", [this.#groupOf(oldFleet), this.#groupOf(newFleet)], acrossVpcs);
   }
 
-  /** The control plane's group in the old VPC, and the groups of the workers in the new one. */
-  #admitControlPlane(): void {
+  /** Allows traffic between the control plane in the old VPC and the workers in the new one. */
+  #allowControlPlane(): void {
     const { shape, settings } = this.#args;
-    const { controlPlane, new: place } = settings.config;
-    if (!shape.controlPlaneAdmitted || controlPlane.securityGroup === undefined) return;
+    const { controlPlane, new: vpc } = settings.config;
+    if (!shape.controlPlaneAllowed || controlPlane.securityGroup === undefined) return;
     const group: AdmittedGroup = {
       name: "control-plane",
       securityGroupId: controlPlane.securityGroup,
-      clients: { port: controlPlane.apiPort, cidrs: place.cidrs },
+      clients: { port: controlPlane.apiPort, cidrs: vpc.cidrs },
     };
     const workers = shape.shared.filter((fleet) => placeOf(fleet) === "new");
-    this.#admission(
+    this.#allowTraffic(
       "control-plane-admission",
       [group, ...workers.map((fleet) => this.#groupOf(fleet))],
       true,
@@ -142,13 +142,17 @@ export class Fleets {
     return { name: this.#args.settings.fleets[fleet].securityGroup, securityGroupId };
   }
 
-  /** @param between  the groups are in two VPCs: their rules need the peering */
-  #admission(name: string, groups: readonly [AdmittedGroup, ...AdmittedGroup[]], between: boolean): void {
+  /** Rules between security groups in different VPCs must wait for the peering. */
+  #allowTraffic(
+    name: string,
+    groups: readonly [AdmittedGroup, ...AdmittedGroup[]],
+    acrossVpcs: boolean,
+  ): void {
     const { settings, peering, options } = this.#args;
     const admission = new GroupAdmission(
       name,
       { groups, clusterTag: settings.config.clusterTag },
-      between ? pulumi.mergeOptions(options, { dependsOn: [...(peering?.resources ?? [])] }) : options,
+      acrossVpcs ? pulumi.mergeOptions(options, { dependsOn: [...(peering?.resources ?? [])] }) : options,
     );
     this.#resources.push(...admission.resources);
   }
@@ -160,7 +164,7 @@ export class Fleets {
     const shared = this.shared(fleet);
     const quiet = shape.quiet.includes(fleet);
     const gib = pool.diskGiB ?? config.workers.diskGiB;
-    const made = new WorkerPool(
+    const declared = new WorkerPool(
       `pool-${pool.name}${fleets[fleet].suffix}`,
       {
         pool: pool.name,
@@ -172,8 +176,12 @@ export class Fleets {
         tags: { ...config.workers.tags, ...pool.tags },
         keepsGroupTags: shape.tainted.includes(fleet),
         size: pool.size,
-        // A group may go down to none while it is emptied.
-        ...(quiet ? { minSize: 0 } : shape.awaiting.includes(fleet) ? { minSize: pool.size.desired } : {}),
+        // A group must be able to shrink to zero while it is drained.
+        ...(quiet
+          ? { minSize: 0 }
+          : shape.awaitingPods.includes(fleet)
+            ? { minSize: pool.size.desired }
+            : {}),
         image: config.workers.image,
         ...(gib === undefined ? {} : { disk: { device: config.workers.rootDevice, gib } }),
         userData: renderUserData(userData, {
@@ -193,7 +201,7 @@ export class Fleets {
       },
       this.#optionsOf(fleet),
     );
-    this.#resources.push(...made.resources);
+    this.#resources.push(...declared.resources);
   }
 
   #networkOf(fleet: Fleet): Network {
@@ -202,15 +210,18 @@ export class Fleets {
     return network;
   }
 
-  /** Only the old fleet was adopted. The IAM resources go from hand to hand; all else is made anew, the last of it under the old names. */
+  /**
+   * Only the old fleet is adopted. Later fleets inherit its IAM resources and create all others, even if they reuse the old
+   * names.
+   */
   #optionsOf(fleet: Fleet): pulumi.ComponentResourceOptions {
     const { options, adoption, settings } = this.#args;
     if (fleet === "old") return options;
     const { fleets } = settings;
-    const takenOver = adoption.takenOver((type, name) =>
+    const alreadyAdopted = adoption.alreadyAdopted((type, name) =>
       type.startsWith("aws:iam/") ? name.replace(sharedName(fleets[fleet]), sharedName(fleets.old)) : null,
     );
-    return { ...options, transformations: [takenOver] };
+    return { ...options, transformations: [alreadyAdopted] };
   }
 }
 

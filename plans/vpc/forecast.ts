@@ -1,31 +1,53 @@
-/** What the preview of a drain tells: nodes in order, budgets in the way, time, and what it adds elsewhere. */
+/** Predicts a drain for the preview: the order of nodes, blocking PodDisruptionBudgets, the duration and the added load. */
 import type { AwsFacts } from "../../analysis/aws.ts";
-import type { World } from "../../analysis/world.ts";
+import { forecastText, seconds } from "../../analysis/drain/forecast-text.ts";
 import { forecastDrain } from "../../analysis/drain/forecast.ts";
 import { addedLoad, loadText } from "../../analysis/drain/load.ts";
 import { drainOrder } from "../../analysis/drain/order.ts";
-import { forecastText, seconds } from "../../analysis/drain/forecast-text.ts";
+import type { Fleet } from "../../analysis/vpc/groups.ts";
+import { remainingText } from "../../analysis/vpc/remaining.ts";
 import { workersOf, type Worker } from "../../analysis/vpc/select.ts";
-import type { Selection } from "./selection.ts";
+import type { World } from "../../analysis/world.ts";
+import type { Member } from "./control-plane/settings.ts";
+import { nodesInGroups, type Selection } from "./selection.ts";
 import type { Settings } from "./settings.ts";
 
-/** Of the fleet that gives way. */
-export function drainForecast({ config }: Settings, select: Selection, world: World): readonly string[] {
-  const { inventory, aws } = world;
-  if (aws === undefined) return [];
-  const leaving = workersOf(inventory, aws, select.drained(select.leaving)).workers;
-  const { acknowledge, maxNodesAtOnce, readySeconds, terminationSeconds } = config.drain;
-  const settings = { maxNodesAtOnce, readySeconds, terminationSeconds, acknowledged: acknowledge };
-  const names = leaving.map(({ node }) => node.name);
-  // Command `drain-workers` orders its nodes with the same function.
-  const forecast = forecastDrain(inventory, drainOrder(inventory, names, settings), settings);
-  const taking = workersOf(inventory, aws, select.workers(select.taking)).workers;
-  const load = addedLoad(
-    inventory,
-    forecast,
-    taking.map(({ node }) => node),
-  );
-  return [...forecastText(forecast), ...delayText(aws, leaving), ...loadText(load)];
+export class Forecast {
+  readonly #drain;
+  readonly #select: Selection;
+
+  constructor({ config }: Settings, select: Selection) {
+    const { acknowledge, maxNodesAtOnce, readySeconds, terminationSeconds } = config.drain;
+    this.#drain = { maxNodesAtOnce, readySeconds, terminationSeconds, acknowledged: acknowledge };
+    this.#select = select;
+  }
+
+  drain({ inventory, aws }: World, oldFleet: Fleet, newFleet: Fleet): readonly string[] {
+    if (aws === undefined) return [];
+    const oldWorkers = workersOf(inventory, aws, this.#select.drained(oldFleet)).workers;
+    const names = oldWorkers.map(({ node }) => node.name);
+    // Command `drain-workers` orders its nodes with the same function.
+    const forecast = forecastDrain(inventory, drainOrder(inventory, names, this.#drain), this.#drain);
+    const newNodes = workersOf(inventory, aws, this.#select.workers(newFleet)).workers.map(
+      ({ node }) => node,
+    );
+    const load = addedLoad(inventory, forecast, newNodes);
+    return [...forecastText(forecast), ...delayText(aws, oldWorkers), ...loadText(load)];
+  }
+
+  /** Lists the pods that still run on a fleet that is left to empty over time. */
+  remainingPods({ inventory, aws }: World, fleet: Fleet): readonly string[] {
+    if (aws === undefined) return [];
+    const names = workersOf(inventory, aws, this.#select.workers(fleet)).workers.map(({ node }) => node.name);
+    return remainingText(inventory, names, this.#drain.acknowledged);
+  }
+
+  memberDrain(world: World, { groups }: Member): readonly string[] {
+    // Command `release-member` drains one group after the other.
+    const nodes = groups.flatMap((group) => Object.keys(nodesInGroups(world, [group])));
+    if (nodes.length === 0) return [];
+    return forecastText(forecastDrain(world.inventory, nodes, { ...this.#drain, maxNodesAtOnce: 1 }));
+  }
 }
 
 /** The forecast ends when the pods have moved. The command also waits until the last instance has left its target groups. */

@@ -1,31 +1,33 @@
-/** The plan `vpc`: a live cluster's workers into another VPC. */
+/** Plan `vpc` moves a live cluster's workers, and optionally its control plane, to another VPC. */
 import * as pulumi from "@pulumi/pulumi";
-import type { Finding } from "../../analysis/finding.ts";
 import { vpcConfigFindings } from "../../analysis/vpc/config-findings.ts";
 import { etcdFileFindings } from "../../config/files.ts";
 import type { VpcStackConfig } from "../../config/stack.ts";
 import type { PlanDefinition } from "../plan.ts";
-import type { Stage } from "../stage.ts";
-import { balancerFindings } from "./balancer-settings.ts";
-import { Work } from "./commands.ts";
-import { adoptionFindings } from "./control-plane/adoption.ts";
-import { movingOf } from "./control-plane/settings.ts";
+import { resolveStage, type Stage } from "../stage.ts";
+import { WorkerRun } from "./run.ts";
+import { Conflicts, type Lookups } from "./conflicts.ts";
+import { ControlPlaneRun } from "./control-plane/run.ts";
+import { ControlPlaneRequirements } from "./control-plane/requirements.ts";
+import { moveSettingsOf, type MoveSettings } from "./control-plane/settings.ts";
 import { readMemberTemplates } from "./control-plane/user-data.ts";
-import { partOf } from "./part.ts";
-import { partsOf } from "./parts.ts";
-import { awsAccess, settle, type Settings } from "./settings.ts";
-import { FIRST_STAGE } from "./stages.ts";
+import { Forecast } from "./forecast.ts";
+import { controlPlaneStages, FINISH_STAGES, WORKER_STAGES } from "./order.ts";
+import { Requirements } from "./requirements.ts";
+import { Selection } from "./selection.ts";
+import { awsAccess, etcdAccess, settle, type Settings } from "./settings.ts";
+import type { StageContext, WorkerStage } from "./stage.ts";
 import { declareStanding } from "./standing.ts";
-import { strangerFindings, takenFindings, type Find } from "./strangers.ts";
 import { readUserData } from "./user-data.ts";
 
 export function vpcPlan({ vpc: config }: VpcStackConfig): PlanDefinition {
   const settings = settle(config);
   const userData = readUserData(config);
-  const moving = movingOf(settings);
+  const moving = moveSettingsOf(settings);
   const members = moving === null ? undefined : readMemberTemplates(moving);
+  const { names, resolvers } = config.dns;
   return {
-    firstStage: FIRST_STAGE,
+    firstStage: WORKER_STAGES[0].name,
     findings: [
       ...vpcConfigFindings(config),
       ...etcdFileFindings(config.etcd, "vpc"),
@@ -33,58 +35,62 @@ export function vpcPlan({ vpc: config }: VpcStackConfig): PlanDefinition {
       ...(members?.findings ?? []),
     ],
     makesOnce: true,
-    make: () => {
-      const parts = partsOf(settings);
-      return {
-        ok: true,
-        plan: {
-          stages: parts.flatMap((part) => part.stages),
-          verify: config.verify,
-          reads: new Work(settings).reads,
-          backOneByOne: true,
-          prepare: (frame) => {
-            partOf(parts, frame.stage.name).prepare(frame);
-          },
-          stand: (standing) => declareStanding(settings, userData.template, standing, members),
-          compose: (frame) => {
-            partOf(parts, frame.stage.name).compose(frame);
-          },
-          undo: (frame) => {
-            partOf(parts, frame.stage.name).undo(frame);
-          },
-          undone: (frame) => {
-            partOf(parts, frame.stage.name).undone(frame);
-          },
-          undoDemands: (undone) => partOf(parts, undone.name).undoDemands(undone),
-          strangers: async (stage, known) =>
-            (await Promise.all([strangers(settings, stage, known), balancers(settings, stage)])).flat(),
-          foresee: (stage, world) => partOf(parts, stage.name).foresee(stage, world),
+    make: () => ({
+      ok: true,
+      plan: {
+        stages: stagesOf(settings),
+        verify: config.verify,
+        reads: {
+          etcd: etcdAccess(settings),
+          aws: awsAccess(settings),
+          dns: { names: [...names, ...(moving?.move.api.names ?? [])], resolvers },
         },
-      };
-    },
+        backOneByOne: true,
+        declare: (declaration) => declareStanding(settings, userData.template, declaration, members),
+      },
+    }),
   };
 }
 
-const balancers = (settings: Settings, stage: Stage): Promise<readonly Finding[]> =>
-  balancerFindings(settings, stage.name, async (name, port) => {
-    const { readBalancer } = await import("../../cluster/aws/balancer-settings.ts");
-    return await readBalancer(awsAccess(settings), name, port);
+/** Returns the stages of one stack, in order. */
+export function stagesOf(settings: Settings, lookups: Lookups = liveLookups(settings)): readonly Stage[] {
+  const betweenVpcs = new Selection(settings, "old");
+  const withinNewVpc = new Selection(settings, "migration");
+  const contextFor = (select: Selection): StageContext => ({
+    ...settings,
+    need: new Requirements(settings, select),
+    conflicts: new Conflicts(settings, lookups),
+    forecast: new Forecast(settings, select),
   });
+  const workers = (stages: readonly WorkerStage[], select: Selection): Stage[] =>
+    stages.map((stage) =>
+      resolveStage(stage, contextFor(select), (frame) => new WorkerRun(frame, settings, select)),
+    );
+  const controlPlane = (moving: MoveSettings): Stage[] => {
+    const need = new ControlPlaneRequirements(moving, betweenVpcs);
+    const context = { ...contextFor(betweenVpcs), ...moving, need };
+    return controlPlaneStages(moving.members).map((stage) =>
+      resolveStage(stage, context, (frame) => new ControlPlaneRun(frame, moving)),
+    );
+  };
+  const moving = moveSettingsOf(settings);
+  return [
+    ...workers(WORKER_STAGES, betweenVpcs),
+    ...(moving === null ? [] : controlPlane(moving)),
+    ...(settings.config.finish === undefined ? [] : workers(FINISH_STAGES, withinNewVpc)),
+  ];
+}
 
-/** Where a stage takes over what exists, or gives names that were in use before. */
-async function strangers(
-  settings: Settings,
-  { name }: Stage,
-  known: ReadonlySet<string>,
-): Promise<readonly Finding[]> {
-  const find: Find = async (things) => {
+/** The AWS clients load on first use, because most stages look nothing up. */
+const liveLookups = (settings: Settings): Lookups => ({
+  stack: pulumi.getStack,
+  find: async (resources) => {
     const { findMade } = await import("../../cluster/aws/find/index.ts");
     const { EXISTING_FINDERS } = await import("../../cluster/aws/find/existing.ts");
-    return await findMade(awsAccess(settings), things, new AbortController().signal, EXISTING_FINDERS);
-  };
-  if (name === FIRST_STAGE) return await strangerFindings(settings, known, pulumi.getStack(), find);
-  const moving = movingOf(settings);
-  if (name === "control-plane" && moving !== null)
-    return await adoptionFindings(moving, known, pulumi.getStack(), find);
-  return await takenFindings(settings, name, known, find);
-}
+    return await findMade(awsAccess(settings), resources, new AbortController().signal, EXISTING_FINDERS);
+  },
+  balancer: async (name, port) => {
+    const { readBalancer } = await import("../../cluster/aws/balancer-settings.ts");
+    return await readBalancer(awsAccess(settings), name, port);
+  },
+});

@@ -1,55 +1,111 @@
-/** The stages of the plan `vpc` in their order, by name: which there are follows from the config alone. Pure. */
-import { stageNames, VPC_CONTROL_PLANE, VPC_FINISH } from "../../analysis/stage-traits.ts";
+/** The order of the stages of plan `vpc`. The config alone decides which of them a stack has. */
 import type { VpcConfig } from "../../config/vpc.ts";
-import { VPC_STAGES } from "./shape.ts";
+import type { StageOutline } from "../stage.ts";
+import { membersOf, type Member } from "./control-plane/settings.ts";
+import { apiAddress } from "./stages/api-address.ts";
+import { apiBalancer } from "./stages/api-balancer.ts";
+import { apiName } from "./stages/api-name.ts";
+import { apiRetire } from "./stages/api-retire.ts";
+import { baseline } from "./stages/baseline.ts";
+import { controlPlane } from "./stages/control-plane.ts";
+import { controlPlaneMoved } from "./stages/control-plane-moved.ts";
+import { controlPlaneRetire } from "./stages/control-plane-retire.ts";
+import { dns } from "./stages/dns.ts";
+import { drain } from "./stages/drain.ts";
+import { finalDns } from "./stages/final-dns.ts";
+import { finalDrain } from "./stages/final-drain.ts";
+import { finalHandover } from "./stages/final-handover.ts";
+import { finalNetwork } from "./stages/final-network.ts";
+import { finalRetire } from "./stages/final-retire.ts";
+import { finalShared } from "./stages/final-shared.ts";
+import { finalTaint } from "./stages/final-taint.ts";
+import { finalWorkers } from "./stages/final-workers.ts";
+import { finished } from "./stages/finished.ts";
+import { handover } from "./stages/handover.ts";
+import { ingress } from "./stages/ingress.ts";
+import { moveMember } from "./stages/member.ts";
+import { network } from "./stages/network.ts";
+import { retire } from "./stages/retire.ts";
+import { retired } from "./stages/retired.ts";
+import { shared } from "./stages/shared.ts";
+import { taint } from "./stages/taint.ts";
+import { trafficLocal } from "./stages/traffic-local.ts";
+import { trafficOpen } from "./stages/traffic-open.ts";
+import { workers } from "./stages/workers.ts";
 
-/** Stages of the control plane that each migration has once; between them each member has one of its own. */
-export const CONTROL_PLANE_STAGES = stageNames(VPC_CONTROL_PLANE);
-export type ControlPlaneStage = (typeof CONTROL_PLANE_STAGES)[number];
+export const WORKER_STAGES = [
+  baseline,
+  network,
+  shared,
+  trafficOpen,
+  workers,
+  taint,
+  dns,
+  ingress,
+  trafficLocal,
+  drain,
+  handover,
+  retire,
+  retired,
+] as const;
 
-/** The clean-up. */
-export const FINISH_STAGES = stageNames(VPC_FINISH);
-export type FinishStage = (typeof FINISH_STAGES)[number];
-
-/** The stage in which a member of the control plane moves. */
-export const memberStage = (member: string): string => `member-${member}`;
-
-/** The API name needs one member in the new VPC, and is done before the others follow. */
-export function stageOrder({
-  controlPlane: { move },
-  finish,
-}: Pick<VpcConfig, "controlPlane" | "finish">): readonly string[] {
-  const [first, ...others] = (move?.members ?? []).map(({ name }) => memberStage(name));
+/** The API's names need one member in the new VPC, and they move before the other members do. */
+export function controlPlaneStages(members: readonly Member[]) {
+  const moves = members.map(moveMember);
   return [
-    ...VPC_STAGES,
-    ...(first === undefined
-      ? []
-      : [
-          "control-plane",
-          first,
-          "api-address",
-          "api-retire",
-          "api-balancer",
-          "api-name",
-          ...others,
-          "control-plane-retire",
-          "control-plane-moved",
-        ]),
-    ...(finish === undefined ? [] : FINISH_STAGES),
+    controlPlane,
+    ...moves.slice(0, 1),
+    apiAddress,
+    apiRetire,
+    apiBalancer,
+    apiName,
+    ...moves.slice(1),
+    controlPlaneRetire,
+    controlPlaneMoved,
   ];
 }
 
-/** Where a stage stands among all of its plan. */
+/** The clean-up replaces the suffixed resources, and may delete the old VPC. */
+export const FINISH_STAGES = [
+  finalShared,
+  finalWorkers,
+  finalTaint,
+  finalDns,
+  finalDrain,
+  finalHandover,
+  finalRetire,
+  finalNetwork,
+  finished,
+] as const;
+
+export const OUTLINE: readonly StageOutline[] = [
+  ...WORKER_STAGES,
+  ...controlPlaneStages([]),
+  ...FINISH_STAGES,
+];
+
+export type VpcStage = (typeof WORKER_STAGES)[number]["name"];
+export const VPC_STAGES: readonly VpcStage[] = WORKER_STAGES.map(({ name }) => name);
+
+/** The names of one stack's stages, in order. */
 export class StageOrder {
   readonly names: readonly string[];
 
-  constructor(config: Pick<VpcConfig, "controlPlane" | "finish">) {
-    this.names = stageOrder(config);
+  constructor({ controlPlane: { move }, finish }: Pick<VpcConfig, "controlPlane" | "finish">) {
+    this.names = [
+      ...WORKER_STAGES,
+      ...(move === undefined ? [] : controlPlaneStages(membersOf(move))),
+      ...(finish === undefined ? [] : FINISH_STAGES),
+    ].map(({ name }) => name);
   }
 
-  /** Whether `stage` is `at` or comes after it. False where the plan has no stage `at`. */
+  /** Whether `stage` is `at` or a later stage. False if the stack has no stage `at`. */
   reached(stage: string, at: string): boolean {
     const first = this.names.indexOf(at);
     return first !== -1 && this.names.indexOf(stage) >= first;
+  }
+
+  next(stage: string): string | undefined {
+    return this.names[this.names.indexOf(stage) + 1];
   }
 }

@@ -1,27 +1,18 @@
-/** The Auto Scaling processes that stages need (Auto Scaling user guide, "Suspend and resume processes"). */
+/** The Auto Scaling processes that stages need or suspend (Auto Scaling user guide, "Suspend and resume processes"). */
 import type { Requirement } from "../../analysis/conditions/index.ts";
-import type { Member } from "./control-plane/settings.ts";
-import { groupNames, type FleetNames } from "./settings.ts";
+
+/**
+ * These processes would interfere with a drain. `Terminate` stays active for the drained instances, and `Launch` for any
+ * instance that fails meanwhile (Auto Scaling user guide, "Types of processes"). Suspending them does not stop the cluster
+ * autoscaler: see analysis/vpc/autoscaler.ts.
+ */
+export const QUIET = ["AZRebalance", "AlarmNotification", "ScheduledActions"] as const;
 
 /** A member's new group needs these to start its machine and put it into service. */
 export const STARTING: readonly string[] = ["Launch", "AddToLoadBalancer"];
 
 /** @param neededAt  a later stage; the requirement then only warns */
-export const workersCanTerminate = (fleet: FleetNames, neededAt?: string): Requirement =>
-  active(groupNames(fleet), "the groups to be drained", ["Terminate"], neededAt);
-
-/** @param neededAt  a later stage; the requirement then only warns */
-export const memberCanRestart = ({ name, groups }: Member, neededAt?: string): Requirement =>
-  active(groups, `member ${name}`, ["Terminate", ...STARTING], neededAt);
-
-export const membersCanRegister = (members: readonly Member[]): Requirement =>
-  active(
-    members.map(({ group }) => group),
-    "the API servers' groups",
-    ["AddToLoadBalancer"],
-  );
-
-const active = (
+export const processesActive = (
   groups: readonly string[],
   subject: string,
   processes: string[],

@@ -1,17 +1,17 @@
-/** The AWS provider of the stack: region and endpoints from the config, credentials from where the SDK finds them. */
+/** The stack's AWS provider. Region and endpoint come from the config, and credentials from the SDK's default chain. */
 import type { ProviderArgs } from "@pulumi/aws/provider.js";
 import type { VpcConfig } from "../../config/vpc.ts";
 
-/** Services that the plan uses, by the provider's names for them. */
+/** The provider's names for the services that the plan uses. */
 const SERVICES = ["autoscaling", "ec2", "elbv2", "iam", "route53", "sts"] as const;
 
 export function providerArgs({ aws: { region, endpoint } }: VpcConfig): ProviderArgs {
-  const place = { region: region as NonNullable<ProviderArgs["region"]> };
-  if (endpoint === undefined) return place;
+  const args = { region: region as NonNullable<ProviderArgs["region"]> };
+  if (endpoint === undefined) return args;
   return {
-    ...place,
+    ...args,
     endpoints: [Object.fromEntries(SERVICES.map((service) => [service, endpoint]))],
-    // An endpoint of one's own has no metadata service beside it.
+    // A custom endpoint has no instance metadata service.
     skipMetadataApiCheck: true,
   };
 }

@@ -1,44 +1,33 @@
-/** How gates, checks and commands are told which workers they are about. */
+/** Selects the nodes that a requirement or command applies to. */
 import type { Fleet } from "../../analysis/vpc/groups.ts";
+import { instanceIdOf } from "../../analysis/vpc/select.ts";
+import type { World } from "../../analysis/world.ts";
 import { groupNames, type Settings } from "./settings.ts";
 
-/** The fleet that gives way in a part of the plan: the old one between the VPCs, the one with the suffix within the new VPC. */
-export type Leaving = "old" | "migration";
-
-/** The fleet that takes over. */
-export const TAKING = { old: "migration", migration: "final" } as const satisfies Record<Leaving, Fleet>;
-
-export interface Selected {
+interface Selected {
   readonly vpc: string;
   readonly clusterTag: string;
-  /** Only where two fleets share the VPC. Else whatever runs there counts, also what no group of the config has started. */
+  /** Set only if two fleets share the VPC. Otherwise every worker in the VPC counts, even outside the configured groups. */
   readonly groups?: string[];
 }
 
 export class Selection {
   readonly #settings: Settings;
-  readonly #leaving: Leaving;
+  /** The fleet being replaced: `old` in the move between the VPCs, `migration` in the clean-up within the new VPC. */
+  readonly oldFleet: "old" | "migration";
 
-  constructor(settings: Settings, leaving: Leaving) {
+  constructor(settings: Settings, oldFleet: Selection["oldFleet"]) {
     this.#settings = settings;
-    this.#leaving = leaving;
-  }
-
-  get leaving(): Leaving {
-    return this.#leaving;
-  }
-
-  get taking(): Fleet {
-    return TAKING[this.#leaving];
+    this.oldFleet = oldFleet;
   }
 
   workers(fleet: Fleet): Selected {
     const { config, fleets } = this.#settings;
-    const { place } = fleets[fleet];
+    const { vpc } = fleets[fleet];
     return {
-      vpc: place.name,
+      vpc: vpc.name,
       clusterTag: config.clusterTag,
-      ...(this.#shared ? { groups: groupNames(fleets[fleet]) } : {}),
+      ...(this.#sameVpc ? { groups: groupNames(fleets[fleet]) } : {}),
     };
   }
 
@@ -46,32 +35,45 @@ export class Selection {
     return { ...this.workers(fleet), labels: this.labels(fleet) };
   }
 
-  /** The config may have old workers drained in parts. */
+  /** The config can limit the drain to some of the old workers. */
   labels(fleet: Fleet): Record<string, string> {
     return fleet === "old" ? this.#settings.config.drain.labels : {};
   }
 
-  /** From one fleet to another. */
   between(
     from: Fleet,
     to: Fleet,
   ): { readonly from: string; readonly to: string; readonly apart?: { from: string[]; to: string[] } } {
     const { fleets } = this.#settings;
     return {
-      from: fleets[from].place.name,
-      to: fleets[to].place.name,
-      ...(this.#shared ? { apart: { from: groupNames(fleets[from]), to: groupNames(fleets[to]) } } : {}),
+      from: fleets[from].vpc.name,
+      to: fleets[to].vpc.name,
+      ...(this.#sameVpc ? { apart: { from: groupNames(fleets[from]), to: groupNames(fleets[to]) } } : {}),
     };
   }
 
-  /** For people: follows "the workers in", "no group in". */
+  /** Describes a fleet in a sentence, after "the workers in". */
   where(fleet: Fleet): string {
-    const { place, suffix } = this.#settings.fleets[fleet];
-    if (!this.#shared) return place.name;
-    return `${place.name} ${suffix === "" ? "without suffix" : `with suffix ${suffix}`}`;
+    const { vpc, suffix } = this.#settings.fleets[fleet];
+    if (!this.#sameVpc) return vpc.name;
+    return `${vpc.name} ${suffix === "" ? "without suffix" : `with suffix ${suffix}`}`;
   }
 
-  get #shared(): boolean {
-    return this.#leaving === "migration";
+  get #sameVpc(): boolean {
+    return this.oldFleet === "migration";
   }
+}
+
+/** Maps the nodes of these Auto Scaling groups to their UIDs. */
+export function nodesInGroups(world: World, groups: readonly string[]): Record<string, string> {
+  const machines = new Set(
+    (world.aws?.instances ?? [])
+      .filter(({ group }) => group !== null && groups.includes(group))
+      .map(({ id }) => id),
+  );
+  return Object.fromEntries(
+    world.inventory.nodes
+      .filter((node) => machines.has(instanceIdOf(node) ?? ""))
+      .map(({ name, uid }) => [name, uid]),
+  );
 }

@@ -1,4 +1,5 @@
-/** What follows from the config alone: stages, and names as AWS will have them. */
+/** The AWS names and access settings that follow from the config alone. */
+import type { SteadySpec } from "../../analysis/documents/steady.ts";
 import {
   FLEETS,
   placeOf,
@@ -11,13 +12,12 @@ import { suffixed } from "../../analysis/vpc/names.ts";
 import type { AwsAccess } from "../../cluster/aws/access.ts";
 import type { EtcdAccess } from "../../cluster/etcd/tool.ts";
 import type { PlaceConfig, VpcConfig } from "../../config/vpc.ts";
-import { StageOrder } from "./order.ts";
 
-/** One set of workers, and what its own workers share. */
+/** The names of one set of workers and of the resources that they share. */
 export interface FleetNames {
   readonly fleet: Fleet;
-  readonly place: PlaceConfig;
-  /** Empty for what exists, whose names are not touched, and for what is there in the end. */
+  readonly vpc: PlaceConfig;
+  /** Empty for the old fleet, which keeps its names, and for the final fleet. */
   readonly suffix: string;
   readonly securityGroup: string;
   readonly loadBalancer: string;
@@ -27,20 +27,25 @@ export interface FleetNames {
 
 export interface Settings {
   readonly config: VpcConfig;
-  readonly order: StageOrder;
+  /** The plan includes the clean-up, and the clean-up deletes the old VPC. */
+  readonly deletesOldVpc: boolean;
   readonly fleets: Readonly<Record<Fleet, FleetNames>>;
 }
 
 export function settle(config: VpcConfig): Settings {
   const fleets = Object.fromEntries(FLEETS.map((fleet) => [fleet, namesOf(config, fleet)]));
-  return { config, order: new StageOrder(config), fleets: fleets as Record<Fleet, FleetNames> };
+  return {
+    config,
+    deletesOldVpc: config.finish?.oldNetwork === "delete",
+    fleets: fleets as Record<Fleet, FleetNames>,
+  };
 }
 
 function namesOf(config: VpcConfig, fleet: Fleet): FleetNames {
   const suffix = suffixOf(fleet, config);
   return {
     fleet,
-    place: config[placeOf(fleet)],
+    vpc: config[placeOf(fleet)],
     suffix,
     securityGroup: suffixed(config.workers.securityGroup, suffix),
     loadBalancer: suffixed(config.ingress.loadBalancer, suffix),
@@ -49,21 +54,21 @@ function namesOf(config: VpcConfig, fleet: Fleet): FleetNames {
   };
 }
 
-/** How commands and previews reach the AWS side. */
+/** How commands and previews reach AWS. */
 export function awsAccess({ config }: Pick<Settings, "config">): AwsAccess {
-  const { aws, clusterTag, old: from, new: to, dns, controlPlane, finish, suffix } = config;
+  const { aws, clusterTag, dns, controlPlane, finish, suffix } = config;
   const { members = [], api } = controlPlane.move ?? {};
   return {
     ...aws,
     clusterTag,
-    vpcs: [from.name, to.name],
+    vpcs: [config.old.name, config.new.name],
     zoneIds: [...new Set([dns.zoneId, api?.zoneId ?? dns.zoneId])],
     ...(members.length === 0 ? {} : { volumeIds: members.map(({ volume }) => volume) }),
     ...(finish === undefined ? {} : { namePart: suffix }),
   };
 }
 
-/** How commands and gates reach etcd. Where its members move, they are found by the machines of their groups. */
+/** How commands and gates reach etcd. Members that move are found through their Auto Scaling groups. */
 export function etcdAccess({ config }: Pick<Settings, "config">): EtcdAccess {
   const { maxSnapshotAgeMinutes: _, ...access } = config.etcd;
   const { move } = config.controlPlane;
@@ -82,6 +87,11 @@ export function etcdAccess({ config }: Pick<Settings, "config">): EtcdAccess {
 
 /** etcd docs, "Configuration options": `--listen-client-urls`. */
 const ETCD_CLIENT_PORT = 2_379;
+
+export function steadySpec({ config }: Settings): SteadySpec {
+  const { gateTimeoutSeconds: _, ...steady } = config.verify;
+  return steady;
+}
 
 export const groupNames = ({ groups }: Pick<FleetNames, "groups">): string[] =>
   groups.map((group) => group.name);

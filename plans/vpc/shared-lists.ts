@@ -3,13 +3,13 @@
  * the difference between its recorded list and the declared one (terraform-provider-aws, autoscaling/group.go, resourceGroupUpdate).
  * So an entry that is declared as recorded is neither added nor removed, whatever AWS has by now.
  */
-import type { Standing } from "../plan.ts";
-import { QUIET } from "./demands.ts";
+import type { Declaration } from "../plan.ts";
+import { QUIET } from "./processes.ts";
 
 export const GROUP = "aws:autoscaling/group:Group";
 
 export type Inputs = Readonly<Record<string, unknown>>;
-export type Observed = Pick<Standing, "recorded" | "world">;
+export type Observed = Pick<Declaration, "recorded" | "world">;
 
 export const listOf = <T = unknown>(value: unknown): readonly T[] =>
   Array.isArray(value) ? (value as T[]) : [];

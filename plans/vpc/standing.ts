@@ -1,58 +1,63 @@
-/** Declares what stands at a stage of the plan `vpc`: the shape, in resources. */
+/** Declares the resources of plan `vpc` for a stage's shape. */
 import type * as pulumi from "@pulumi/pulumi";
+import type { PlaceName } from "../../analysis/vpc/groups.ts";
 import { Provider } from "../../components/aws.ts";
 import { DnsRecords } from "../../components/dns-records.ts";
 import { Network } from "../../components/network.ts";
 import { Peering } from "../../components/peering.ts";
 import type { SharedWorkers } from "../../components/shared-workers.ts";
 import { TrafficPolicy } from "../../components/traffic-policy.ts";
-import type { Standing } from "../plan.ts";
+import type { Declaration } from "../plan.ts";
 import { Adoption } from "./adoption.ts";
 import { adoptedAtBaseline } from "./control-plane/adoption.ts";
-import { ControlPlane } from "./control-plane/standing.ts";
+import { declareControlPlane, resolveControlPlane } from "./control-plane/resources.ts";
 import { DEFAULT_TEMPLATES, type MemberTemplates } from "./control-plane/user-data.ts";
 import { Fleets } from "./fleets.ts";
+import { StageOrder } from "./order.ts";
 import { providerArgs } from "./provider.ts";
 import type { Settings } from "./settings.ts";
-import { shapeAt, type Shape, type Side } from "./shape.ts";
+import { adoptsWorkers, shapeAt, type Shape } from "./shape.ts";
 
 /**
- * @param userData  template of the workers; null for the default one
- * @param memberUserData  those of the control plane's machines, where they move
+ * @param userData  the workers' template; null for the default
+ * @param memberUserData  the templates of the control plane's machines, if they move
  */
 export function declareStanding(
   settings: Settings,
   userData: string | null,
-  standing: Standing,
+  declaration: Declaration,
   memberUserData: MemberTemplates = DEFAULT_TEMPLATES,
 ): readonly pulumi.Resource[] {
-  const { stage, provider, begun, after } = standing;
-  const shape = shapeAt(stage.name, settings.order, settings.config.finish?.oldNetwork);
-  // First of all, since it may refuse.
-  const controlPlane = ControlPlane.at(settings, standing, memberUserData);
-  const adoption = new Adoption(adoptedAtBaseline(settings), standing);
+  const { stage, provider, begun, after } = declaration;
+  const order = new StageOrder(settings.config);
+  const shape = shapeAt(stage.name, order, settings.config.finish?.oldNetwork);
+  // This may refuse, so it comes before the first AWS resource.
+  const controlPlane = resolveControlPlane(settings, order, declaration, memberUserData);
+  const adoption = new Adoption(adoptedAtBaseline(settings), declaration);
   const options = {
     providers: { aws: new Provider("aws", providerArgs(settings.config)), kubernetes: provider },
     transformations: [adoption.transformation],
     dependsOn: [...begun],
   };
-  const place = new Place(settings, shape, options);
-  const { networks, peering } = place;
+  const vpcs = new Vpcs(settings, shape, options);
+  const { networks, peering } = vpcs;
   const fleets = new Fleets({ settings, shape, userData, adoption, options, networks, peering });
   const resources = [
-    ...place.resources,
+    ...vpcs.resources,
     ...fleets.resources,
     ...traffic(settings, shape, { ...options, dependsOn: [...after] }),
     ...records(settings, fleets.shared(shape.serving), options),
-    ...(controlPlane?.declare({ networks, peering, workers: fleets.groupsIn("new"), options }) ?? []),
+    ...(controlPlane === null
+      ? []
+      : declareControlPlane(controlPlane, { networks, peering, workers: fleets.groupsIn("new"), options })),
   ];
-  if (stage.name === "baseline") adoption.refuseUnknown();
+  if (adoptsWorkers(stage.name)) adoption.refuseUnknown();
   return resources;
 }
 
-/** The VPCs, and the way between them. */
-class Place {
-  readonly networks: Readonly<Partial<Record<Side, Network>>>;
+/** The VPCs and their peering. */
+class Vpcs {
+  readonly networks: Readonly<Partial<Record<PlaceName, Network>>>;
   readonly peering: Peering | null;
   readonly #settings: Settings;
 
@@ -72,7 +77,7 @@ class Place {
     return parts.flatMap((part) => part?.resources ?? []);
   }
 
-  #network(side: Side, { protects }: Shape, options: pulumi.ComponentResourceOptions): Network {
+  #network(side: PlaceName, { protects }: Shape, options: pulumi.ComponentResourceOptions): Network {
     const { config } = this.#settings;
     const { name, cidrs, zones, natGateways: nat } = config[side];
     return new Network(
@@ -98,7 +103,7 @@ class Place {
   }
 }
 
-/** @param options  after the commands that prepare the stage: targets leave before the policy changes */
+/** @param options  must depend on the stage's `before` commands, which deregister targets before the policy changes */
 function traffic(
   { config: { ingress } }: Settings,
   { trafficPolicy: policy }: Shape,

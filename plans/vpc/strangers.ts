@@ -1,122 +1,89 @@
 /**
- * What AWS has under the names that stage `baseline` gives, and neither the stack nor `vpc.adopt` knows: it would be made a second
- * time, in the worst case a whole VPC beside the one where the cluster lives.
+ * Finds AWS resources that already have a name that a stage is about to use. In all functions, `known` holds the Pulumi names
+ * in the stack's state, and `stack` is the stack's short name.
  */
-import { refuse, type Finding } from "../../analysis/finding.ts";
+import { defineRule, type Finding } from "../../analysis/finding.ts";
+import { NAME_TAKEN } from "../../analysis/planned/names.ts";
 import type { Candidate } from "../../analysis/recovery/verdict.ts";
+import { counted } from "../../analysis/support/text.ts";
 import { CONFIG_ROOT } from "../../analysis/vpc/settings.ts";
-import type { FleetNames, Settings } from "./settings.ts";
+import { adoptedNames } from "./control-plane/names.ts";
+import type { MoveSettings } from "./control-plane/settings.ts";
+import { namedAtBaseline, type Named } from "./names.ts";
+import type { Settings } from "./settings.ts";
 
-/** A resource of `baseline` that AWS finds by its name. */
-export interface Named {
-  /** Its Pulumi name, which is its key in `adopt`. */
-  readonly urn: string;
-  readonly type: string;
-  readonly inputs: Readonly<Record<string, string>>;
-}
+const ADOPT_MISSING = defineRule({
+  code: "ADOPT-MISSING",
+  severity: "refuse",
+  rule: "existing resources must be adopted by ID; anything missing from `vpc.adopt` would be created again as a duplicate, even a whole VPC",
+  repair: "run `make adopt STACK=NAME WRITE=1` to find the IDs and write them to `vpc.adopt`",
+});
 
-/** By `urn`. */
-export type Find = (things: readonly Named[]) => Promise<ReadonlyMap<string, readonly Candidate[] | string>>;
+/** Looks resources up in AWS. The result is keyed by `urn`. */
+export type Find = (
+  resources: readonly Named[],
+) => Promise<ReadonlyMap<string, readonly Candidate[] | string>>;
 
-const SHOWN = 8;
-
-/**
- * @param known  Pulumi names of what the stack has in its state
- * @param stack  short, as people name it
- */
 export async function strangerFindings(
   settings: Settings,
   known: ReadonlySet<string>,
   stack: string,
   find: Find,
 ): Promise<Finding[]> {
-  const { adopt } = settings.config;
-  const would = namedAtBaseline(settings).filter(({ urn }) => !Object.hasOwn(adopt, urn) && !known.has(urn));
-  if (would.length === 0) return [];
-  const lines = await thereAlready(would, find);
-  if (lines.length === 0) return [];
-  const more = lines.length > SHOWN ? `, and ${lines.length - SHOWN} more` : "";
-  return [
-    refuse(
-      "ADOPT-MISSING",
-      `${CONFIG_ROOT}.adopt`,
-      `does not name ${lines.length} things that AWS has already: 'baseline' would make them a second time`,
-      "what exists is taken over by its id; a second VPC beside the one where the cluster lives serves nobody",
-      `write there ${lines.slice(0, SHOWN).join(", ")}${more}; \`make adopt STACK=${stack}\` finds these ids and all others`,
-    ),
-  ];
+  const missing = unadopted(namedAtBaseline(settings), settings, known);
+  const ids = missing.length === 0 ? [] : await existingIds(missing, find);
+  if (ids.length === 0) return [];
+  const message = `is missing ${counted(ids.length, "existing resource")} that 'baseline' would create a second time`;
+  const repair = `add ${shortList(ids)}; \`make adopt STACK=${stack}\` finds these IDs and all the others`;
+  return [ADOPT_MISSING(`${CONFIG_ROOT}.adopt`, message, { repair })];
 }
 
-/**
- * What AWS has under the names without suffix when the clean-up is about to give them again: those of the old workers, which are gone.
- * @param known  Pulumi names of what the stack has in its state
- */
-export async function takenFindings(
-  settings: Settings,
+/** Stage `control-plane` creates no machine, load balancer or record, so each needs an ID even if the look-up finds nothing. */
+export async function unadoptedControlPlaneFindings(
+  moving: MoveSettings,
+  known: ReadonlySet<string>,
+  stack: string,
+  find: Find,
+): Promise<Finding[]> {
+  const missing = unadopted(adoptedNames(moving), moving.settings, known);
+  if (missing.length === 0) return [];
+  const findable = missing.filter(({ inputs }) => inputs["name"] !== undefined);
+  const ids = await existingIds(findable, find);
+  const message = `is missing ${counted(missing.length, "resource")} that 'control-plane' must adopt: ${missing.map(({ urn }) => urn).join(", ")}`;
+  const repair = `\`make adopt STACK=${stack} WRITE=1\` finds the IDs and adds them${ids.length === 0 ? "" : `: ${ids.join(", ")}`}`;
+  return [ADOPT_MISSING(`${CONFIG_ROOT}.adopt`, message, { repair })];
+}
+
+/** The clean-up reuses the names of the deleted old workers, which someone may have taken since. */
+export async function nameTakenFindings(
   stage: string,
+  resources: readonly Named[],
   known: ReadonlySet<string>,
   find: Find,
 ): Promise<Finding[]> {
-  const would = (FINAL_NAMES[stage]?.(settings) ?? []).filter(({ urn }) => !known.has(urn));
-  if (would.length === 0) return [];
-  const lines = await thereAlready(would, find);
-  if (lines.length === 0) return [];
-  const more = lines.length > SHOWN ? `, and ${lines.length - SHOWN} more` : "";
-  return [
-    refuse(
-      "NAME-TAKEN",
-      `stage ${stage}`,
-      `would give names that ${lines.length} things in AWS have: ${lines.slice(0, SHOWN).join(", ")}${more}`,
-      "names of groups, launch templates, load balancers and target groups cannot be used twice; the old workers gave theirs up in 'retire'",
-      "find out who has made them since; delete them, or give them other names",
-    ),
-  ];
+  const toCreate = resources.filter(({ urn }) => !known.has(urn));
+  const ids = toCreate.length === 0 ? [] : await existingIds(toCreate, find);
+  if (ids.length === 0) return [];
+  const message = `needs ${counted(ids.length, "name")} already in use in AWS: ${shortList(ids)}`;
+  const repair =
+    "'retire' freed these names, so find out who has created the resources since, then delete or rename them";
+  return [NAME_TAKEN(`stage ${stage}`, message, { repair })];
 }
 
-const FINAL_NAMES: Readonly<Record<string, (settings: Settings) => readonly Named[]>> = {
-  "final-shared": ({ fleets: { final } }) => balancerNames(final),
-  "final-workers": ({ fleets: { final } }) => groupNames(final),
-};
+const unadopted = (resources: readonly Named[], { config }: Settings, known: ReadonlySet<string>): Named[] =>
+  resources.filter(({ urn }) => !Object.hasOwn(config.adopt, urn) && !known.has(urn));
 
-/** `NAME: ID` of each that AWS has. */
-async function thereAlready(would: readonly Named[], find: Find): Promise<string[]> {
-  const found = await find(would);
-  return would.flatMap(({ urn }) => {
+/** Returns `NAME: ID` for each resource that exists in AWS. */
+async function existingIds(resources: readonly Named[], find: Find): Promise<string[]> {
+  const found = await find(resources);
+  return resources.flatMap(({ urn }) => {
     const candidates = found.get(urn) ?? [];
     if (typeof candidates === "string" || candidates.length === 0) return [];
     return [`${urn}: ${candidates.map(({ importId }) => importId).join(" or ")}`];
   });
 }
 
-const named = (urn: string, type: string, name: string): Named => ({ urn, type, inputs: { name } });
+const SHOWN = 8;
 
-const balancerNames = ({ loadBalancer, targetGroup }: FleetNames): Named[] => [
-  named("workers-load-balancer", "aws:lb/loadBalancer:LoadBalancer", loadBalancer),
-  named("workers-target-group", "aws:lb/targetGroup:TargetGroup", targetGroup),
-];
-
-const groupNames = ({ groups }: FleetNames): Named[] =>
-  groups.flatMap(({ pool, zone, purchase, name }) => {
-    const child = `pool-${pool}-${zone}-${purchase}`;
-    return [
-      named(`${child}-group`, "aws:autoscaling/group:Group", name),
-      named(`${child}-template`, "aws:ec2/launchTemplate:LaunchTemplate", name),
-    ];
-  });
-
-/** As `declareStanding` declares them. */
-export function namedAtBaseline({ config, fleets: { old: names } }: Settings): Named[] {
-  const { place } = names;
-  const vpc = named(`network-${place.name}-vpc`, "aws:ec2/vpc:Vpc", place.name);
-  return [
-    { ...vpc, inputs: { ...vpc.inputs, cidrBlock: place.cidrs[0] ?? "" } },
-    ...balancerNames(names),
-    named("workers-role", "aws:iam/role:Role", config.workers.role),
-    named(
-      "workers-instance-profile",
-      "aws:iam/instanceProfile:InstanceProfile",
-      config.workers.instanceProfile,
-    ),
-    ...groupNames(names),
-  ];
-}
+const shortList = (ids: readonly string[]): string =>
+  `${ids.slice(0, SHOWN).join(", ")}${ids.length > SHOWN ? `, and ${ids.length - SHOWN} more` : ""}`;

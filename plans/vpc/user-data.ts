@@ -1,13 +1,20 @@
-/** The template of the instances' user data, where the config names a file. */
+/** Reads the workers' user data template from the file in the config. */
 import { readFileSync } from "node:fs";
-import { refuse, type Finding } from "../../analysis/finding.ts";
+import { defineRule, type Finding } from "../../analysis/finding.ts";
 import { CONFIG_ROOT } from "../../analysis/vpc/settings.ts";
 import { userDataFindings } from "../../analysis/vpc/user-data.ts";
 import { expandHome } from "../../cluster/connect.ts";
 import type { VpcConfig } from "../../config/vpc.ts";
 
+export const USER_DATA_FILE = defineRule({
+  code: "USER-DATA-FILE",
+  severity: "refuse",
+  rule: "a user data template must be readable before anything is planned",
+  repair: "correct the template's path, or omit the setting to use the default template",
+});
+
 export interface UserDataTemplate {
-  /** Null: the default one. */
+  /** Null selects the default template. */
   readonly template: string | null;
   readonly findings: readonly Finding[];
 }
@@ -18,7 +25,7 @@ export function readUserData({ workers, clusterTag, pools, taint }: VpcConfig): 
   const file = workers.userData;
   const read = file === undefined ? { text: null } : readTemplate(file, SETTING);
   if ("finding" in read) return { template: null, findings: [read.finding] };
-  // With the migration taint, as old groups have it from stage `taint` on: the longest that there will be.
+  // The user data is longest with the migration taint, which stage `taint` adds to the old groups.
   const parts = pools.map(({ name, labels, taints }) => ({
     cluster: clusterTag,
     pool: name,
@@ -28,7 +35,7 @@ export function readUserData({ workers, clusterTag, pools, taint }: VpcConfig): 
   return { template: read.text, findings: userDataFindings(read.text, parts, SETTING) };
 }
 
-/** @param setting  that names the file */
+/** @param setting  the config path that names the file */
 export function readTemplate(
   file: string,
   setting: string,
@@ -38,14 +45,11 @@ export function readTemplate(
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     return {
-      finding: refuse(
-        "USER-DATA-FILE",
+      finding: USER_DATA_FILE(
         setting,
         code === "ENOENT"
           ? `there is no file '${file}'`
           : `'${file}' cannot be read (${code ?? String(error)})`,
-        "what instances run when they start is there before anything is planned",
-        "write the path of the template, or leave it out for the default one",
       ),
     };
   }

@@ -124,7 +124,7 @@ it.each<[string, Partial<NetworkArgs>, RegExp]>([
     { zones: privateOnly },
     /no public subnet .* in eu-central-1a, eu-central-1b/,
   ],
-  ["no address range", { cidrs: [] }, /'net' \(prod-new\) has no address range/],
+  ["no CIDR", { cidrs: [] }, /'net' \(prod-new\) has no CIDR/],
   ["no zone", { zones: {} }, /has no zone/],
 ])("%s: refused, the network named", (_, more, message) => {
   expect(() => new Network("net", { ...network, ...more })).toThrow(message);

@@ -3,7 +3,7 @@ import { readdirSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
 import { declaredForAdoption } from "../../plans/vpc/declared.ts";
-import { stagesOf } from "../../plans/vpc/parts.ts";
+import { stagesOf } from "../../plans/vpc/index.ts";
 import { settle } from "../../plans/vpc/settings.ts";
 import { exampleStack, page, ROOT } from "./example.ts";
 

@@ -7,11 +7,11 @@ import type { GroupFacts } from "../../analysis/aws.ts";
 import { NO_INVENTORY } from "../../analysis/world.ts";
 import { groupFacts } from "../../cluster/aws/facts.ts";
 import { schemaOf } from "../../components/aws-schema.ts";
-import type { Standing } from "../../plans/plan.ts";
+import type { Declaration } from "../../plans/plan.ts";
 import { declareRecords } from "../../plans/server/records.ts";
 import { Settings } from "../../plans/server/settings.ts";
 import { adoptedNames } from "../../plans/vpc/control-plane/names.ts";
-import { QUIET } from "../../plans/vpc/demands.ts";
+import { QUIET } from "../../plans/vpc/processes.ts";
 import { account, group } from "../analysis/vpc/aws.ts";
 import { declare, type Declared } from "../components/mocks.ts";
 import { resource } from "../components/samples.ts";
@@ -47,7 +47,7 @@ describe("every adopted type", () => {
       declareRecords(new Settings(exampleStack("server").server), {
         stage: { name: "provider" },
         after: [],
-      } as unknown as Standing),
+      } as unknown as Declaration),
     );
     adopted = [...declared, ...server.declared].filter(({ importId }) => importId !== "");
   });
@@ -215,13 +215,13 @@ describe("a member that moves", () => {
 describe("an adopted spot group", () => {
   const SPOT_TEMPLATE = SPOT.replace("-group", "-template");
   const DISTRIBUTION = "mixedInstancesPolicy.instancesDistribution";
-  const live = (more = {}): Partial<Pick<Standing, "recorded" | "world">> => {
+  const live = (more = {}): Partial<Pick<Declaration, "recorded" | "world">> => {
     const groups = [groupFacts({ ...AWS_GROUP, ...more })];
     return { world: { inventory: NO_INVENTORY, aws: account({ groups }) } };
   };
   const spotAt = async (
     stage: string,
-    seen: Partial<Pick<Standing, "recorded" | "world">>,
+    seen: Partial<Pick<Declaration, "recorded" | "world">>,
     template: Tree = { [SPOT_TEMPLATE]: "lt" },
   ) => resource(await standingAt(config({ adopt: { [SPOT]: "spot", ...template } }), stage, seen), SPOT);
 

@@ -2,7 +2,7 @@
 import * as kubernetes from "@pulumi/kubernetes";
 import type { World } from "../../analysis/world.ts";
 import type { VpcConfig } from "../../config/vpc.ts";
-import type { Standing } from "../../plans/plan.ts";
+import type { Declaration } from "../../plans/plan.ts";
 import { settle } from "../../plans/vpc/settings.ts";
 import { declareStanding } from "../../plans/vpc/standing.ts";
 import { inventory } from "../analysis/facts.ts";
@@ -11,10 +11,10 @@ import { stage } from "./stages.ts";
 
 export interface At {
   readonly world?: World;
-  readonly recorded?: Standing["recorded"];
+  readonly recorded?: Declaration["recorded"];
   readonly returning?: boolean;
   /** Makes what the stage's own changes wait for. */
-  readonly after?: () => Standing["after"];
+  readonly after?: () => Declaration["after"];
 }
 
 export async function standingAt(

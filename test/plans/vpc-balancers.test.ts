@@ -3,14 +3,15 @@ import { expect, it } from "vitest";
 import type { ExistingBalancer } from "../../analysis/adoption/balancer.ts";
 import { judge } from "../../analysis/conditions/index.ts";
 import { NO_INVENTORY } from "../../analysis/world.ts";
-import { balancerFindings } from "../../plans/vpc/balancer-settings.ts";
-import { partsOf } from "../../plans/vpc/parts.ts";
+import { adoptedNames } from "../../plans/vpc/control-plane/names.ts";
+import { stagesOf } from "../../plans/vpc/index.ts";
 import { settle } from "../../plans/vpc/settings.ts";
 import { account, group } from "../analysis/vpc/aws.ts";
 import { resource } from "../components/samples.ts";
 import { changed, judged, type Tree } from "../config/vpc-sample.ts";
-import { config } from "./control-plane-kit.ts";
+import { config, movingWith } from "./control-plane-kit.ts";
 import { standingAt } from "./vpc-at.ts";
+import { stageOf } from "./vpc-kit.ts";
 
 it.each([
   ["ingress", "workers-migration", "pool-edge-migration-eu-central-1a-on-demand-group"],
@@ -59,12 +60,15 @@ it.each<[string, Partial<ExistingBalancer>, Tree, string]>([
   ["baseline", guarded, {}, "warn BALANCER-PROTECTED"],
   ["retire", guarded, {}, "refuse BALANCER-PROTECTED"],
   ["api-retire", guarded, {}, "refuse BALANCER-PROTECTED"],
+  ["final-shared", guarded, {}, "warn BALANCER-PROTECTED"],
   ["final-retire", guarded, {}, "refuse BALANCER-PROTECTED"],
 ])("at %s, a load balancer with %j and the config %j: '%s'", async (stage, old, changes, expected) => {
-  const findings = await balancerFindings(settle(config(changes)), stage, (name) =>
-    Promise.resolve({ arn: "arn", name, protocol: "TCP", otherPorts: [], attributes: {}, ...old }),
-  );
-  expect(findings.map(({ severity, code }) => `${severity} ${code}`).join()).toBe(expected);
+  const settings = settle(config({ finish: {}, ...changes }));
+  const balancer = (name: string) =>
+    Promise.resolve({ arn: "arn", name, protocol: "TCP", otherPorts: [], attributes: {}, ...old });
+  const adopted = new Set(adoptedNames(movingWith()).map(({ urn }) => urn));
+  const findings = await stageOf(settings, stage, { balancer }).conflicts?.(adopted);
+  expect(findings?.map(({ severity, code }) => `${severity} ${code}`).join()).toBe(expected);
 });
 
 it.each([
@@ -78,7 +82,7 @@ it.each([
     inventory: NO_INVENTORY,
     aws: account({ groups: [group(name, ["i-1"], { suspended: [process] })] }),
   };
-  const stages = partsOf(settle(config({ finish: {} }))).flatMap((part) => part.stages);
+  const stages = stagesOf(settle(config({ finish: {} })));
   const reported = stages.flatMap((stage) =>
     stage.gate
       .flatMap((one) => judge(world, one))
@@ -98,14 +102,12 @@ it.each([
   const own = Object.values(settings.fleets).map(({ targetGroup }) => targetGroup);
   const name = `prod-edge-eu-central-1a-on-demand${suffix}`;
   const groups = [group(name, ["i-1"], { targetGroupArns: [...own, "mail"].map(arn) })];
-  const reported = partsOf(settings)
-    .flatMap((part) => part.stages)
-    .flatMap((stage) =>
-      stage.gate
-        .flatMap((one) => judge({ inventory: NO_INVENTORY, aws: account({ groups }) }, one))
-        .filter(({ code }) => code === "GROUP-FOREIGN-TARGETS")
-        .map(({ severity, repair }) => ({ at: `${severity} ${stage.name}`, repair })),
-    );
+  const reported = stagesOf(settings).flatMap((stage) =>
+    stage.gate
+      .flatMap((one) => judge({ inventory: NO_INVENTORY, aws: account({ groups }) }, one))
+      .filter(({ code }) => code === "GROUP-FOREIGN-TARGETS")
+      .map(({ severity, repair }) => ({ at: `${severity} ${stage.name}`, repair })),
+  );
   expect(reported.map(({ at }) => at)).toEqual(expected);
   expect(reported[0]?.repair).toContain(
     `--auto-scaling-group-name '${name}' --target-group-arns ${arn("mail")}`,

@@ -1,15 +1,17 @@
 /** What stands of the control plane at each stage: the hazards of a wrong order, as properties of neighbouring shapes. */
 import { describe, expect, it } from "vitest";
-import { movingOf } from "../../plans/vpc/control-plane/settings.ts";
+import { moveSettingsOf } from "../../plans/vpc/control-plane/settings.ts";
 import { controlPlaneAt, type ControlPlaneShape } from "../../plans/vpc/control-plane/shape.ts";
+import { StageOrder } from "../../plans/vpc/order.ts";
 import { settle } from "../../plans/vpc/settings.ts";
 import { moving, sampleConfig } from "../config/vpc-sample.ts";
 
 const settings = settle(sampleConfig(moving({ finish: {} })));
-const members = movingOf(settings)?.members ?? [];
+const order = new StageOrder(settings.config);
+const members = moveSettingsOf(settings)?.members ?? [];
 
-const shapes = settings.order.names.flatMap((stage) => {
-  const shape = controlPlaneAt(stage, settings.order, members);
+const shapes = order.names.flatMap((stage) => {
+  const shape = controlPlaneAt(stage, order, members);
   return shape === null ? [] : [{ stage, shape }];
 });
 const pairs = shapes.slice(1).flatMap(({ stage, shape }, index) => {
@@ -22,7 +24,7 @@ const moved = (before: ControlPlaneShape, after: ControlPlaneShape): string[] =>
 
 it("begins with the workers in the new VPC, and ends with all members there", () => {
   expect(shapes[0]?.stage).toBe("control-plane");
-  expect(controlPlaneAt("retired", settings.order, members)).toBeNull();
+  expect(controlPlaneAt("retired", order, members)).toBeNull();
   expect(shapes[0]?.shape.members).toEqual({ a: "old", b: "old", c: "old" });
   expect(shapes.at(-1)?.shape).toMatchObject({
     members: { a: "new", b: "new", c: "new" },

@@ -4,21 +4,23 @@ import { describe, expect, it, test } from "vitest";
 import { referencesIn } from "../../analysis/adoption/declared.ts";
 import type { World } from "../../analysis/world.ts";
 import { COMMANDS } from "../../commands/registry.ts";
-import { adoptionFindings } from "../../plans/vpc/control-plane/adoption.ts";
-import { controlPlanePart } from "../../plans/vpc/control-plane/index.ts";
 import { adoptedNames } from "../../plans/vpc/control-plane/names.ts";
 import { declaredForAdoption } from "../../plans/vpc/declared.ts";
+import { stagesOf } from "../../plans/vpc/index.ts";
+import { StageOrder, VPC_STAGES } from "../../plans/vpc/order.ts";
+import { settle } from "../../plans/vpc/settings.ts";
 import type { Find } from "../../plans/vpc/strangers.ts";
 import { inventory } from "../analysis/facts.ts";
 import { account, instance, worker } from "../analysis/vpc/aws.ts";
 import type { Declared } from "../components/mocks.ts";
 import { resource } from "../components/samples.ts";
 import type { Tree } from "../config/vpc-sample.ts";
-import { commandsOf, config, movingWith } from "./control-plane-kit.ts";
-import { stage } from "./stages.ts";
+import { config, movingWith } from "./control-plane-kit.ts";
 import { standingAt, type At } from "./vpc-at.ts";
+import { commandsOf, stageOf, STEPS } from "./vpc-kit.ts";
 
 const sample = movingWith();
+const stages = stagesOf(sample.settings).slice(VPC_STAGES.length);
 const GROUP = "sg-0123456789abcdef0";
 
 /** Member a runs in the new VPC. */
@@ -140,7 +142,7 @@ describe("the API's names", () => {
   });
 
   it.each<readonly [string, World, string]>([
-    ["runs nowhere", { ...world, aws: account() }, "no machine of group prod-control-plane-a runs"],
+    ["runs nowhere", { ...world, aws: account() }, "group prod-control-plane-a has no running instance"],
     ["is not known", { inventory: world.inventory }, "has an address that was not read"],
   ])("are never left without an address: refused where the member %s", async (_, unseen, message) => {
     await expect(record("api-address", { world: unseen })).rejects.toThrow(message);
@@ -246,25 +248,25 @@ describe("what serves", () => {
       Promise.resolve(
         new Map(things.map(({ urn }) => [urn, [{ id: "x", importId: "x", tags: {}, unique: true }]])),
       );
-    const judge = (changes: Tree, known: readonly string[]) =>
-      adoptionFindings(movingWith(changes), new Set(known), "prod", find);
+    const judge = async (changes: Tree, known: readonly string[]) =>
+      (await stageOf(settle(config(changes)), "control-plane", { find }).conflicts?.(new Set(known))) ?? [];
     expect(await judge({ adopt: ids }, [])).toEqual([]);
     expect(await judge({}, Object.keys(ids))).toEqual([]);
     const { "control-plane-member-a-group": _, ...others } = ids;
     const [finding] = await judge({ adopt: others }, []);
     expect(finding).toMatchObject({ code: "ADOPT-MISSING", severity: "refuse" });
-    expect(finding?.message).toContain("one thing of the control plane: control-plane-member-a-group");
+    expect(finding?.message).toContain(
+      "1 resource that 'control-plane' must adopt: control-plane-member-a-group",
+    );
     expect(finding?.repair).toContain("control-plane-member-a-group: x");
   });
 });
 
 describe("commands", () => {
   const inSample = (stage: string, way: Parameters<typeof commandsOf>[3]) =>
-    commandsOf(sample, world, stage, way);
-  const all = controlPlanePart(sample).stages.flatMap(({ name }) =>
-    (["prepare", "compose", "undo", "undone"] as const).flatMap((step) =>
-      inSample(name, [step]).map((one) => ({ stage: name, step, ...one })),
-    ),
+    commandsOf(sample.settings, world, stage, way);
+  const all = stages.flatMap(({ name }) =>
+    STEPS.flatMap((step) => inSample(name, [step]).map((one) => ({ stage: name, step, ...one }))),
   );
 
   test.each(all)("$command of $stage ($step) gets what its schema demands", ({ command, spec }) => {
@@ -274,24 +276,24 @@ describe("commands", () => {
   });
 
   it("take one member off its machine, with a snapshot before, and wait for it on the other side", () => {
-    expect(inSample("member-a", ["prepare"]).map(({ command }) => command)).toEqual([
+    expect(inSample("member-a", ["before"]).map(({ command }) => command)).toEqual([
       "snapshot",
       "release-member",
     ]);
-    const [, release] = inSample("member-a", ["prepare"]);
+    const [, release] = inSample("member-a", ["before"]);
     expect(release?.spec).toMatchObject({ member: "a", from: "old", voters: 3, mayBeDown: false });
     expect(release?.options).toMatchObject({
       irreversible: true,
       input: "snapshot",
       bound: { "node-i-1": "uid-node-i-1" },
     });
-    expect(inSample("member-a", ["compose"])).toMatchObject([
+    expect(inSample("member-a", ["after"])).toMatchObject([
       { command: "settle-member", spec: { member: "a", vpc: "new" } },
     ]);
   });
 
   it("make the same move back, whatever state the member is in", () => {
-    const [, release, settled, widened] = inSample("member-a", ["undo", "undone"]);
+    const [, release, settled, widened] = inSample("member-a", ["back.before", "back.after"]);
     expect(release?.spec).toMatchObject({ from: "new", mayBeDown: true });
     expect(settled?.spec).toMatchObject({ vpc: "old", isNode: true });
     // Its machine may have been deregistered, and never have left.
@@ -300,7 +302,7 @@ describe("commands", () => {
 
   it("wait for the old answers of the API's names in both directions", () => {
     const targets = (stage: string) =>
-      inSample(stage, ["compose", "undone"]).map(({ spec }) => spec["target"]);
+      inSample(stage, ["after", "back.after"]).map(({ spec }) => spec["target"]);
     const member = { group: "prod-control-plane-a" };
     expect(targets("api-address")).toEqual([member, { balancer: "prod-api" }]);
     expect(targets("api-name")).toEqual([{ balancer: "prod-api" }, member]);
@@ -308,15 +310,14 @@ describe("commands", () => {
 });
 
 it("a preview tells what is drained from the machine of the member that moves", () => {
-  const part = controlPlanePart(sample);
-  const foreseen = (name: string) => part.foresee(stage(name), world).join("\n");
+  const foreseen = (name: string) => stageOf(sample.settings, name).forecast?.(world).join("\n");
   expect(foreseen("member-a")).toContain("node-i-1");
   expect(foreseen("member-b")).toBe("");
   expect(foreseen("api-name")).toBe("");
 });
 
 it("every stage of the control plane has its text, in the plan's order", () => {
-  expect(controlPlanePart(sample).stages.map(({ name }) => name)).toEqual([
+  expect(stages.map(({ name }) => name)).toEqual([
     "control-plane",
     "member-a",
     "api-address",
@@ -328,4 +329,9 @@ it("every stage of the control plane has its text, in the plan's order", () => {
     "control-plane-retire",
     "control-plane-moved",
   ]);
+});
+
+it("the shapes follow the same order as the stages", () => {
+  const whole = config({ finish: {} });
+  expect(new StageOrder(whole).names).toEqual(stagesOf(settle(whole)).map(({ name }) => name));
 });

@@ -4,7 +4,7 @@ import { referencesIn } from "../../analysis/adoption/declared.ts";
 import { EXISTING_FINDERS } from "../../cluster/aws/find/existing.ts";
 import { settle } from "../../plans/vpc/settings.ts";
 import { declaredForAdoption } from "../../plans/vpc/declared.ts";
-import { namedAtBaseline } from "../../plans/vpc/strangers.ts";
+import { namedAtBaseline } from "../../plans/vpc/names.ts";
 import { sampleConfig } from "../config/vpc-sample.ts";
 
 const config = sampleConfig({

@@ -3,15 +3,15 @@ import * as kubernetes from "@pulumi/kubernetes";
 import { expect, it } from "vitest";
 import type { World } from "../../analysis/world.ts";
 import { COMMANDS } from "../../commands/registry.ts";
-import { controlPlanePart } from "../../plans/vpc/control-plane/index.ts";
 import { adoptedNames } from "../../plans/vpc/control-plane/names.ts";
-import type { Moving } from "../../plans/vpc/control-plane/settings.ts";
+import type { MoveSettings } from "../../plans/vpc/control-plane/settings.ts";
 import { inventory } from "../analysis/facts.ts";
 import { account, instance, worker } from "../analysis/vpc/aws.ts";
 import { resource } from "../components/samples.ts";
 import { ETCD_GROUPS } from "../config/vpc-sample.ts";
-import { commandsOf, config, movingWith } from "./control-plane-kit.ts";
+import { config, movingWith } from "./control-plane-kit.ts";
 import { standingAt } from "./vpc-at.ts";
+import { commandsOf, stageOf } from "./vpc-kit.ts";
 
 const apart = movingWith(ETCD_GROUPS);
 const own = config({ ...ETCD_GROUPS, "controlPlane.move.etcd": { instanceType: "r6i.large" } });
@@ -55,7 +55,7 @@ it("moves in the stage of its member, with the volume and behind no load balance
 });
 
 it("is taken over by its ids like the rest", () => {
-  const names = (moving: Moving) => adoptedNames(moving).map(({ urn }) => urn);
+  const names = (moving: MoveSettings) => adoptedNames(moving).map(({ urn }) => urn);
   expect(names(apart).filter((name) => !names(movingWith()).includes(name))).toEqual(
     ["a", "b", "c"].flatMap((name) =>
       ["group", "template"].map((part) => `control-plane-member-${name}-etcd-${part}`),
@@ -66,7 +66,7 @@ it("is taken over by its ids like the rest", () => {
 
 it("is released with its API server by one command, and waited for by one", () => {
   const groups = { group: "prod-etcd-a", apiGroup: "prod-control-plane-a" };
-  const [snapshot, release, settled] = commandsOf(apart, seen, "member-a", ["prepare", "compose"]);
+  const [snapshot, release, settled] = commandsOf(apart.settings, seen, "member-a", ["before", "after"]);
   for (const { command, spec } of [snapshot, release, settled].flatMap((one) => one ?? []))
     expect(COMMANDS[command]?.spec.safeParse(spec).error?.issues ?? [], command).toEqual([]);
   expect(release?.spec).toMatchObject({
@@ -81,12 +81,9 @@ it("is released with its API server by one command, and waited for by one", () =
 });
 
 it("is what the gate asks about votes and volume; the API's names lead to the other machine", () => {
-  const stages = controlPlanePart(apart).stages;
   const demands = (name: string) => {
-    const found = stages.find((one) => one.name === name);
-    return Object.fromEntries(
-      [...(found?.check ?? []), ...(found?.gate ?? [])].map((one) => [one.condition, one.with]),
-    );
+    const found = stageOf(apart.settings, name);
+    return Object.fromEntries([...found.check, ...found.gate].map((one) => [one.condition, one.with]));
   };
   expect(demands("member-a")).toMatchObject({
     "member-movable": { group: "prod-etcd-a" },

@@ -3,17 +3,16 @@ import { describe, expect, it, test } from "vitest";
 import { judge } from "../../analysis/conditions/index.ts";
 import type { World } from "../../analysis/world.ts";
 import { COMMANDS } from "../../commands/registry.ts";
-import type { StageFrame } from "../../plans/frame.ts";
-import { finishPart } from "../../plans/vpc/finish/index.ts";
-import { FINISH_STAGES, type FinishStage } from "../../plans/vpc/order.ts";
-import { stagesOf } from "../../plans/vpc/parts.ts";
+import { FINISH_STAGES } from "../../plans/vpc/order.ts";
+import { stagesOf } from "../../plans/vpc/index.ts";
 import { groupNames, settle } from "../../plans/vpc/settings.ts";
-import { takenFindings, type Find } from "../../plans/vpc/strangers.ts";
+import type { Find } from "../../plans/vpc/strangers.ts";
 import { inventory, workload } from "../analysis/facts.ts";
 import { account, balancer, group, instance, movable, targetGroup, worker } from "../analysis/vpc/aws.ts";
 import type { Declared } from "../components/mocks.ts";
 import { moving, sampleConfig, type Tree } from "../config/vpc-sample.ts";
 import { standingAt } from "./vpc-at.ts";
+import { commandsOf, stageOf } from "./vpc-kit.ts";
 
 /** All of it: the control plane has moved, the old VPC goes. */
 const config = (changes: Tree = {}) => sampleConfig(moving({ finish: { oldNetwork: "delete" }, ...changes }));
@@ -154,32 +153,15 @@ describe("while both fleets are there", () => {
 });
 
 /** Commands of a stage, forward and back. */
-function commandsOf(stage: string, evict: boolean) {
+function commandsAt(stage: string, evict: boolean) {
   const settings = settle(config({ "finish.evict": evict, "drain.acknowledge": ["shop/debug-shell"] }));
-  const part = finishPart(settings);
-  const commands: { command: string; spec: Record<string, unknown>; after: number }[] = [];
-  const frame = {
-    stage: { name: stage },
-    since: 7,
-    world: { inventory: inventory({}) },
-    command: (
-      command: string,
-      spec: Record<string, unknown>,
-      options: { after?: readonly unknown[] } = {},
-    ) => {
-      commands.push({ command, spec, after: options.after?.length ?? 0 });
-      return { resource: {}, stdout: "" };
-    },
-  } as unknown as StageFrame;
-  part.prepare(frame);
-  part.compose(frame);
-  part.undo(frame);
-  part.undone(frame);
-  return commands;
+  return commandsOf(settings, { inventory: inventory({}) }, stage);
 }
 
 describe.each([true, false])("commands, evicting: %s", (evict) => {
-  const all = FINISH_STAGES.flatMap((stage) => commandsOf(stage, evict).map((one) => ({ stage, ...one })));
+  const all = FINISH_STAGES.flatMap(({ name: stage }) =>
+    commandsAt(stage, evict).map((one) => ({ stage, ...one })),
+  );
 
   test.each(all)(
     "$command of $stage gets what its schema demands, and tells the two fleets apart",
@@ -198,12 +180,12 @@ describe.each([true, false])("commands, evicting: %s", (evict) => {
 
 it("ingress pods move before the drain, which evicts only where the config says so", () => {
   for (const evict of [true, false]) {
-    const commands = commandsOf("final-drain", evict);
+    const commands = commandsAt("final-drain", evict);
     // The same ones whatever the config says: those of a stage that was applied stay.
-    expect(commands.map(({ command, after }) => [command, after])).toEqual([
-      ["move-ingress", 0],
-      ["snapshot", 1],
-      ["drain-workers", 1],
+    expect(commands.map(({ command, options }) => [command, options["after"]])).toEqual([
+      ["move-ingress", undefined],
+      ["snapshot", ["move-ingress"]],
+      ["drain-workers", ["snapshot"]],
     ]);
     expect(commands.at(-1)?.spec["evict"] ?? true).toBe(evict);
   }
@@ -231,8 +213,7 @@ describe("workers that are left to empty over time", () => {
       groups: [group(leaving, ["i-1"]), group(staying, ["i-2"])],
     }),
   });
-  const stage = finishPart(settings).stages.find(({ name }) => name === "final-drain");
-  if (stage === undefined) throw new Error("no stage final-drain");
+  const stage = stageOf(settings, "final-drain");
   const blocking = (on: string) =>
     stage.gate
       .filter(({ condition }) => condition === "workers-empty")
@@ -240,17 +221,19 @@ describe("workers that are left to empty over time", () => {
 
   it("hold the gate as long as anything is on them, and the preview says what and how it goes", () => {
     expect(blocking("node-i-1")).toEqual(["NODE-NOT-EMPTY"]);
-    const [head, ...lines] = finishPart(settings).foresee(stage, world("node-i-1"));
-    expect(head).toBe("2 pods of 1 workload still on 1 of 1 worker; made anew, they land elsewhere:");
+    const [head, ...lines] = stage.forecast?.(world("node-i-1")) ?? [];
+    expect(head).toBe(
+      "2 pods of 1 workload still on 1 of 1 worker; their replacement pods will run elsewhere:",
+    );
     expect(lines).toHaveLength(1);
     expect(lines[0]).toMatch(
-      /Deployment\/web: 2 pods, by its next release, or kubectl -n \w+ rollout restart deployment\/web$/,
+      /Deployment\/web: 2 pods, until its next release, or kubectl -n \w+ rollout restart deployment\/web$/,
     );
   });
 
   it("let it go once they are empty", () => {
     expect(blocking("node-i-2")).toEqual([]);
-    expect(finishPart(settings).foresee(stage, world("node-i-2"))).toEqual([]);
+    expect(stage.forecast?.(world("node-i-2"))).toEqual([]);
   });
 });
 
@@ -282,8 +265,8 @@ describe("names that the old workers had", () => {
           ]),
         ),
       );
-  const judged = (stage: FinishStage, known: readonly string[], find: Find) =>
-    takenFindings(settle(config()), stage, new Set(known), find);
+  const judged = async (stage: string, known: readonly string[], find: Find) =>
+    (await stageOf(settle(config()), stage, { find }).conflicts?.(new Set(known))) ?? [];
 
   it("are refused before anything is made, where somebody has used them since", async () => {
     const found = await judged("final-shared", [], has("workers-load-balancer"));

@@ -2,12 +2,11 @@
 import { expect, it } from "vitest";
 import { seconds } from "../../analysis/drain/forecast-text.ts";
 import { readInventory } from "../../cluster/inventory.ts";
-import { drainForecast } from "../../plans/vpc/forecast.ts";
-import { Selection } from "../../plans/vpc/selection.ts";
 import { settle } from "../../plans/vpc/settings.ts";
 import { withCertificates } from "../cluster/fake-server.ts";
 import { drainContext, drainOld, world } from "../commands/vpc-kit.ts";
 import { sampleConfig } from "../config/vpc-sample.ts";
+import { stageOf } from "./vpc-kit.ts";
 
 withCertificates();
 
@@ -20,7 +19,7 @@ it("shows the order and the time of the command", async () => {
   const drain = { maxNodesAtOnce: 2, readySeconds: 20, terminationSeconds: 5 };
   const settings = settle(sampleConfig({ drain }));
   const seen = { inventory: await readInventory(fake.server.api), aws: await aws.facts() };
-  const preview = drainForecast(settings, new Selection(settings, "old"), seen).join("\n");
+  const preview = stageOf(settings, "drain").forecast?.(seen).join("\n");
   const outcome = await drainOld(drainContext(here), here, drain);
   expect(fake.evicted.indexOf("slow-0")).toBeLessThan(fake.evicted.indexOf("quick-1"));
   expect(preview).toContain("1. old-3");

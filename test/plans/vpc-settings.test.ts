@@ -16,8 +16,8 @@ it("what exists keeps its names, what is made beside it has them with the suffix
     loadBalancer: "prod-ingress-2",
     targetGroup: "prod-ingress-2",
   });
-  expect([before.place.name, after.place.name]).toEqual(["old", "new"]);
+  expect([before.vpc.name, after.vpc.name]).toEqual(["old", "new"]);
   expect(groupNames(after)).toEqual(groupNames(before).map((name) => `${name}-2`));
   // What is there in the end is called as what was there first, and is in the new VPC.
-  expect(final).toEqual({ ...before, fleet: "final", place: after.place });
+  expect(final).toEqual({ ...before, fleet: "final", vpc: after.vpc });
 });

@@ -62,7 +62,7 @@ describe.each(plans)("plan with %s", (_, asked) => {
 
     it.each(shapes)("$stage: new workers and the control plane reach each other", ({ shape }) => {
       if (asked.controlPlane.move === undefined && shape.pools.some((fleet) => fleet !== "old"))
-        expect([shape.controlPlaneAdmitted, shape.networks]).toEqual([true, ["old", "new"]]);
+        expect([shape.controlPlaneAllowed, shape.networks]).toEqual([true, ["old", "new"]]);
     });
   });
 
@@ -104,9 +104,9 @@ describe.each(plans)("plan with %s", (_, asked) => {
 
     it.each(pairs)("$stage lets no autoscaler end workers that wait for their pods", ({ before, after }) => {
       for (const fleet of after.pools.filter((one) => !before.pools.includes(one)))
-        expect(after.awaiting).toContain(fleet);
+        expect(after.awaitingPods).toContain(fleet);
       // Those that they relieve are gone by then.
-      for (const fleet of before.awaiting.filter((one) => !after.awaiting.includes(one)))
+      for (const fleet of before.awaitingPods.filter((one) => !after.awaitingPods.includes(one)))
         expect(after.pools).toEqual([fleet]);
     });
 
@@ -133,7 +133,7 @@ describe("in the end", () => {
     pools: ["final"],
     tainted: [],
     quiet: [],
-    awaiting: [],
+    awaitingPods: [],
     trafficPolicy: "Local",
     serving: "final",
     iamOwner: "final",

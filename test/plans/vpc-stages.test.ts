@@ -3,13 +3,12 @@ import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { vpcPlan } from "../../plans/vpc/index.ts";
 import { settle } from "../../plans/vpc/settings.ts";
-import type { VpcStage } from "../../plans/vpc/shape.ts";
-import { vpcStages } from "../../plans/vpc/stages.ts";
+import type { VpcStage } from "../../plans/vpc/order.ts";
 import { moving, sampleConfig, type Tree } from "../config/vpc-sample.ts";
+import { stageOf } from "./vpc-kit.ts";
 
 function stage(name: VpcStage, changes: Tree = {}) {
-  const found = vpcStages(settle(sampleConfig(changes))).find((one) => one.name === name);
-  if (found === undefined) throw new Error(`no stage ${name}`);
+  const found = stageOf(settle(sampleConfig(changes)), name);
   return { ...found, told: found.sideEffects.join("\n") };
 }
 
@@ -50,11 +49,7 @@ it("a setting that a gate names is one that the config has", () => {
 });
 
 it("before the new security group goes, the way back asks what would keep AWS from deleting it", () => {
-  const cluster = { name: "prod", kubeconfig: "x", context: "x" };
-  const config = { plan: "vpc", stage: "network", cluster, out: "out", vpc: sampleConfig() } as const;
-  const made = vpcPlan(config).make({ clusterUid: "0", serverVersion: "v1.35.4", nodes: [] });
-  if (!made.ok) throw new Error("the sample makes a plan");
-  expect(made.plan.undoDemands(stage("shared"), stage("network"))).toMatchObject([
+  expect(stage("shared").back?.gate("network")).toMatchObject([
     { condition: "security-group-free", with: { vpc: "new", name: "prod-workers-migration" } },
   ]);
 });

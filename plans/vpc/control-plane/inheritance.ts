@@ -54,7 +54,7 @@ export const inheritance =
   };
 
 function groupSettings(inputs: Inputs, recorded: Inputs, observed: Observed): Inputs {
-  const settings = pruned(recorded, GROUP, (key) => inputs[key] === undefined && !NOT_INHERITED.has(key));
+  const settings = asInputs(recorded, GROUP, (key) => inputs[key] === undefined && !NOT_INHERITED.has(key));
   // AWS assigns its default role unasked. Naming a role needs iam:PassRole (Auto Scaling user guide, "Service-linked roles").
   if (String(settings["serviceLinkedRoleArn"]).endsWith("/AWSServiceRoleForAutoScaling"))
     delete settings["serviceLinkedRoleArn"];
@@ -76,7 +76,7 @@ function groupTags(inputs: Inputs, recorded: Inputs): Inputs {
 /** A template with network interfaces must name its security groups there (EC2 API, RequestLaunchTemplateData, SecurityGroupIds). */
 function securityGroups({ vpcSecurityGroupIds }: Inputs, recorded: Inputs): Inputs {
   const networkInterfaces = listOf<Inputs>(recorded["networkInterfaces"]).map((one) => ({
-    ...pruned(
+    ...asInputs(
       one,
       "ec2.LaunchTemplateNetworkInterface",
       (key) => !INTERFACE_ADDRESSES.has(key) && one[key] !== 0,
@@ -89,7 +89,7 @@ function securityGroups({ vpcSecurityGroupIds }: Inputs, recorded: Inputs): Inpu
 }
 
 /** Turns outputs into inputs. The provider records unset properties as empty values, which its own validation may refuse. */
-function pruned(
+function asInputs(
   outputs: Inputs,
   type: string,
   wanted: (key: string) => boolean = () => true,
@@ -99,7 +99,7 @@ function pruned(
       const value = outputs[key] ?? "";
       if (!wanted(key) || value === "" || (Array.isArray(value) && value.length === 0)) return [];
       if (block === undefined) return [[key, value]];
-      const prune = (one: unknown) => pruned(one as Inputs, block);
+      const prune = (one: unknown) => asInputs(one as Inputs, block);
       const inner = Array.isArray(value) ? value.map(prune) : prune(value);
       return Object.keys(inner).length === 0 ? [] : [[key, inner]];
     }),

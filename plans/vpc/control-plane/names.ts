@@ -1,16 +1,16 @@
-/** What stage `control-plane` takes over, by the names that its resources have in the program and in AWS. */
-import type { Named } from "../strangers.ts";
-import type { Moving } from "./settings.ts";
+/** The Pulumi and AWS names of the control plane's resources. */
+import { named, namedBalancer, namedGroup, type Named } from "../names.ts";
+import type { MoveSettings } from "./settings.ts";
 
-/** Of all resources here. */
+/** Prefix of all their Pulumi names. */
 export const CONTROL_PLANE = "control-plane";
-/** Of the load balancer in front of the API servers, with its target group, listener and names. */
+/** Prefix for the API's load balancer, target group, listener and DNS records. */
 export const API = `${CONTROL_PLANE}-api`;
 
-/** Of the component with the API's records. */
+/** Name of the component that holds the API's DNS records. */
 export const API_NAMES = `${API}-name`;
 
-/** The DNS name with the address of the first member that moves. It lies below the API's first name, so in the same zone. */
+/** The DNS name of the first member that moves. It is a subdomain of the API's first name, so it is in the same zone. */
 export const firstMemberHost = ([name = ""]: readonly string[]): string =>
   `first-member.${name.replace(/^\*\./u, "")}`;
 
@@ -22,32 +22,21 @@ export interface MemberNames {
   readonly etcdGroup?: string | undefined;
 }
 
-/** What the names of each machine of a member begin with, and its group in AWS. */
+/** Returns the Pulumi name prefix and the Auto Scaling group of each of a member's machines. */
 export const machinesOf = ({ name, group, etcdGroup = group }: MemberNames) => [
   { urn: memberName(name), group },
   ...(etcdGroup === group ? [] : [{ urn: `${memberName(name)}-etcd`, group: etcdGroup }]),
 ];
 
 /**
- * With ids that `vpc.adopt` has to give. The old security group and the volumes have theirs in the settings of the control plane.
- * What has no name in AWS is found by what it belongs to.
+ * Returns the resources that need an ID in `vpc.adopt`. The IDs of the old security group and the volumes are in
+ * `vpc.controlPlane`. A resource without an AWS name is found through its parent.
  */
-export function adoptedNames({ move, members }: Moving): Named[] {
-  const named = (urn: string, type: string, name?: string): Named => ({
-    urn,
-    type,
-    inputs: name === undefined ? {} : { name },
-  });
+export function adoptedNames({ move, members }: MoveSettings): Named[] {
   const { api } = move;
   return [
-    ...members
-      .flatMap(machinesOf)
-      .flatMap(({ urn, group }) => [
-        named(`${urn}-group`, "aws:autoscaling/group:Group", group),
-        named(`${urn}-template`, "aws:ec2/launchTemplate:LaunchTemplate", group),
-      ]),
-    named(`${API}-load-balancer`, "aws:lb/loadBalancer:LoadBalancer", api.loadBalancer),
-    named(`${API}-target-group`, "aws:lb/targetGroup:TargetGroup", api.targetGroup),
+    ...members.flatMap(machinesOf).flatMap(({ urn, group }) => namedGroup(urn, group)),
+    ...namedBalancer(api, API),
     named(`${API}-listener`, "aws:lb/listener:Listener"),
     ...api.names.map((name) => named(`${API_NAMES}-${name}`, "aws:route53/record:Record")),
   ];

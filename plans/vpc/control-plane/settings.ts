@@ -1,10 +1,10 @@
-/** What follows from the config alone for a control plane that moves. */
+/** The settings of the control plane's move that follow from the config alone. */
 import { etcdNameOf } from "../../../analysis/vpc/config-control-plane.ts";
 import type { MoveConfig } from "../../../config/vpc-control-plane.ts";
-import { memberStage } from "../order.ts";
+import { toBalancer, type Destination } from "../balancer-requirements.ts";
 import type { Settings } from "../settings.ts";
 
-/** One etcd member and one API server, on one machine or on one each. */
+/** One etcd member and one API server, on the same machine or on separate ones. */
 export interface Member {
   readonly name: string;
   /** The stage in which it moves. */
@@ -12,37 +12,57 @@ export interface Member {
   /** Its name in `etcdctl member list`. */
   readonly etcd: string;
   readonly zone: string;
-  /** Of the API server's machine: Auto Scaling group and launch template, in both VPCs. */
+  /** Name of the Auto Scaling group and launch template of the API server's machine, in both VPCs. */
   readonly group: string;
-  /** The same of etcd's machine, which has the volume. `group` where both are on one. */
+  /** Name of the group and template of etcd's machine, which has the volume. Equals `group` if there is only one machine. */
   readonly etcdGroup: string;
-  /** One or two, each of one machine. */
+  /** The member's one or two groups. Each has one machine. */
   readonly groups: readonly string[];
   readonly volume: string;
 }
 
-export interface Moving {
+/** The API's names point to its load balancer or to the first member. */
+export type ApiTarget = "balancer" | "member";
+
+export interface MoveSettings {
   readonly settings: Settings;
   readonly move: MoveConfig;
   /** In the order in which they move. */
   readonly members: readonly Member[];
-  /** The API's names lead to it between the old load balancer and the new one. */
+  /** The API's names point to this member while the load balancer is replaced. */
   readonly first: Member;
   /** Hosted zone of the API's names. */
   readonly zoneId: string;
+  readonly destinations: Readonly<Record<ApiTarget, Destination>>;
+  /** ID of the old machines' security group. */
+  readonly oldSecurityGroup: string;
 }
 
-/** Null: the control plane stays where it is. */
-export function movingOf(settings: Settings): Moving | null {
+/** Returns null if the control plane stays in the old VPC. */
+export function moveSettingsOf(settings: Settings): MoveSettings | null {
   const { controlPlane, dns } = settings.config;
   const { move } = controlPlane;
   if (move === undefined) return null;
-  const members = move.members.map((member) => {
+  const members = membersOf(move);
+  const [first] = members;
+  if (first === undefined) throw new RangeError("the control plane has no members");
+  return {
+    settings,
+    move,
+    members,
+    first,
+    zoneId: move.api.zoneId ?? dns.zoneId,
+    destinations: {
+      balancer: toBalancer(move.api.loadBalancer),
+      member: { target: { group: first.group }, text: `the address of member ${first.name}` },
+    },
+    oldSecurityGroup: controlPlane.securityGroup ?? "",
+  };
+}
+
+export const membersOf = (move: MoveConfig): Member[] =>
+  move.members.map((member) => {
     const { name, group, etcdGroup = group } = member;
     const groups = [...new Set([group, etcdGroup])];
-    return { ...member, stage: memberStage(name), etcd: etcdNameOf(member), etcdGroup, groups };
+    return { ...member, stage: `member-${name}`, etcd: etcdNameOf(member), etcdGroup, groups };
   });
-  const [first] = members;
-  if (first === undefined) throw new RangeError("a control plane without members");
-  return { settings, move, members, first, zoneId: move.api.zoneId ?? dns.zoneId };
-}

@@ -1,32 +1,32 @@
 /**
- * What stands of the control plane at each stage. Pure: the program declares it, tests read it. Whatever two neighbouring stages have
- * alike is not touched by the step between them.
+ * Which control plane resources exist at each stage, as a pure function. A step between two stages changes only what differs
+ * between their shapes.
  */
+import type { PlaceName } from "../../../analysis/vpc/groups.ts";
 import type { StageOrder } from "../order.ts";
-import type { Side } from "../shape.ts";
-import type { Member } from "./settings.ts";
+import type { ApiTarget, Member } from "./settings.ts";
 
 export interface ControlPlaneShape {
-  /** In which VPC each member stands, by its name. */
-  readonly members: Readonly<Record<string, Side>>;
-  /** The security group that the machines had in the old VPC. */
+  /** The VPC of each member, by member name. */
+  readonly members: Readonly<Record<string, PlaceName>>;
+  /** Whether the old machines' security group still exists. */
   readonly oldSecurityGroup: boolean;
-  /** In which VPC the API's load balancer stands. Null: there is none, between the old one and the new one of the same name. */
-  readonly balancer: Side | null;
-  /** Connections that are open to a machine when it leaves the balancer are closed: clients keep theirs for days. */
+  /** The VPC of the API's load balancer. Null after the old one is deleted and before the new one takes its name. */
+  readonly balancer: PlaceName | null;
+  /** The load balancer closes connections to a deregistered machine, because clients keep them open for days. */
   readonly closesConnections: boolean;
-  /** What the API's names lead to: the load balancer, or the first member that has moved. */
-  readonly names: "balancer" | "member";
-  /** What the engine refuses to delete or replace. */
+  /** The target of the API's DNS names. */
+  readonly names: ApiTarget;
+  /** The resources that the engine refuses to delete or replace. */
   readonly protects: {
-    /** By their names. Not the one that moves, nor the next: neither a move nor its way back unprotects and deletes at once. */
+    /** Omits the moving member and the next one, so that neither a move nor its undo unprotects and deletes in one step. */
     readonly members: readonly string[];
     readonly oldSecurityGroup: boolean;
     readonly balancer: boolean;
   };
 }
 
-/** Null before the program knows anything of the control plane. */
+/** Returns null before the control plane is adopted. */
 export function controlPlaneAt(
   stage: string,
   order: StageOrder,
@@ -34,7 +34,7 @@ export function controlPlaneAt(
 ): ControlPlaneShape | null {
   const from = (first: string): boolean => order.reached(stage, first);
   if (!from("control-plane")) return null;
-  const next = order.names[order.names.indexOf(stage) + 1];
+  const next = order.next(stage);
   const last = members.at(-1)?.stage ?? "";
   return {
     members: Object.fromEntries(members.map((one) => [one.name, from(one.stage) ? "new" : "old"])),
@@ -47,5 +47,29 @@ export function controlPlaneAt(
       oldSecurityGroup: !from(last),
       balancer: !from("api-address") || from("api-name"),
     },
+  };
+}
+
+/** What the `up` that arrives at a stage does to the control plane. */
+export interface ControlPlaneStep {
+  /** It imports the existing resources. */
+  readonly adopts: boolean;
+  /** The member whose resources wait until the stage's commands have terminated its machines and freed its volume. */
+  readonly released: string | undefined;
+  /** The member that moves, in either direction. */
+  readonly moves: string | undefined;
+}
+
+export function controlPlaneStep(
+  stage: string,
+  order: StageOrder,
+  members: readonly Member[],
+  returning: boolean,
+): ControlPlaneStep {
+  const memberAt = (at: string | undefined) => members.find((member) => member.stage === at)?.name;
+  return {
+    adopts: stage === "control-plane" && !returning,
+    released: memberAt(stage),
+    moves: memberAt(returning ? order.next(stage) : stage),
   };
 }

@@ -1,4 +1,4 @@
-/** The templates of the members' user data, where the config names files. */
+/** Reads the members' user data templates from the files in the config. */
 import {
   memberUserDataFindings,
   type MemberUserData,
@@ -7,33 +7,35 @@ import {
 import type { Finding } from "../../../analysis/finding.ts";
 import { CONFIG_ROOT } from "../../../analysis/vpc/settings.ts";
 import { readTemplate, type UserDataTemplate } from "../user-data.ts";
-import type { Member, Moving } from "./settings.ts";
+import type { Member, MoveSettings } from "./settings.ts";
 
 const SETTING = `${CONFIG_ROOT}.controlPlane.move`;
 
-/** Null: the default one. */
+/** Null selects the default template. */
 export interface MemberTemplates {
   readonly main: string | null;
-  /** Of machines with nothing but etcd. */
+  /** The template for machines that run only etcd. */
   readonly etcd: string | null;
 }
 
 export const DEFAULT_TEMPLATES: MemberTemplates = { main: null, etcd: null };
 
-export function readMemberTemplates(moving: Moving): MemberTemplates & { readonly findings: Finding[] } {
+export function readMemberTemplates(
+  moving: MoveSettings,
+): MemberTemplates & { readonly findings: Finding[] } {
   const { userData, etcd } = moving.move;
-  const apart = moving.members.filter(({ groups }) => groups.length > 1);
+  const withEtcdMachine = moving.members.filter(({ groups }) => groups.length > 1);
   const main = read(
     userData,
     `${SETTING}.userData`,
     moving.members.map((member) => mainUserData(moving, member)),
   );
-  const own = read(
+  const etcdOnly = read(
     etcd?.userData,
     `${SETTING}.etcd.userData`,
-    apart.map((member) => userDataOf(moving, member, "etcd")),
+    withEtcdMachine.map((member) => userDataOf(moving, member, "etcd")),
   );
-  return { main: main.template, etcd: own.template, findings: [...main.findings, ...own.findings] };
+  return { main: main.template, etcd: etcdOnly.template, findings: [...main.findings, ...etcdOnly.findings] };
 }
 
 function read(
@@ -46,11 +48,15 @@ function read(
   return { template: found.text, findings: memberUserDataFindings(found.text, machines, setting) };
 }
 
-/** Of the machine with the API server. */
-export const mainUserData = (moving: Moving, member: Member): MemberUserData =>
+/** Returns the template values for the machine that runs the API server. */
+export const mainUserData = (moving: MoveSettings, member: Member): MemberUserData =>
   userDataOf(moving, member, member.groups.length > 1 ? "api-server" : "all");
 
-export const userDataOf = ({ settings }: Moving, { etcd, volume }: Member, runs: Runs): MemberUserData => ({
+export const userDataOf = (
+  { settings }: MoveSettings,
+  { etcd, volume }: Member,
+  runs: Runs,
+): MemberUserData => ({
   runs,
   cluster: settings.config.clusterTag,
   member: etcd,

@@ -6,7 +6,7 @@ import { blocks } from "../../analysis/finding.ts";
 import { nameFindings, type NameKind } from "../../analysis/vpc/names.ts";
 import type { VpcConfig } from "../../config/vpc.ts";
 import { settle } from "../../plans/vpc/settings.ts";
-import type { VpcStage } from "../../plans/vpc/shape.ts";
+import type { VpcStage } from "../../plans/vpc/order.ts";
 import { declareStanding } from "../../plans/vpc/standing.ts";
 import { inventory } from "../analysis/facts.ts";
 import { declare, type Declared } from "../components/mocks.ts";

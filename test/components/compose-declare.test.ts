@@ -1,4 +1,4 @@
-/** What stands in every stage, such as the resources of a whole VPC, as `compose` places it between gate and check. */
+/** A plan's declared resources, such as a whole VPC, come between the stage's gate and its check. */
 import * as kubernetes from "@pulumi/kubernetes";
 import { expect, it } from "vitest";
 import type { StageRecord } from "../../analysis/documents/record.ts";
@@ -16,8 +16,8 @@ if (!made.ok) throw new Error("the example is no plan");
 
 const plan: Plan = {
   ...made.plan,
-  stand: ({ provider, after }) => [
-    new kubernetes.core.v1.ConfigMap("standing", {}, { provider, dependsOn: [...after] }),
+  declare: ({ provider, after }) => [
+    new kubernetes.core.v1.ConfigMap("declared", {}, { provider, dependsOn: [...after] }),
   ],
 };
 
@@ -52,11 +52,11 @@ const dependenciesOf = (declared: readonly Declared[], name: string) =>
 
 it("waits for the record, which waits for the gate", async () => {
   const declared = await declaredAt(2);
-  expect(dependenciesOf(declared, "standing")).toEqual(["record-configmap"]);
+  expect(dependenciesOf(declared, "declared")).toEqual(["record-configmap"]);
   expect(dependenciesOf(declared, "record-configmap")).toContain(`${plan.stages[2]?.name ?? ""}-gate`);
 });
 
 it("depends on the same from stage to stage: the engine writes its state only for what differs", async () => {
   const [before, after] = [await declaredAt(1), await declaredAt(2)];
-  expect(dependenciesOf(after, "standing")).toEqual(dependenciesOf(before, "standing"));
+  expect(dependenciesOf(after, "declared")).toEqual(dependenciesOf(before, "declared"));
 });

@@ -1,9 +1,10 @@
-/** Declares what stands of the control plane at a stage: the shape, in resources. */
+/** Declares the control plane's resources for a stage's shape. */
 import * as pulumi from "@pulumi/pulumi";
 import type { World } from "../../../analysis/world.ts";
-import { describe, refuse } from "../../../analysis/finding.ts";
+import { defineRule, describe } from "../../../analysis/finding.ts";
 import { renderMemberUserData } from "../../../analysis/vpc/control-plane-user-data.ts";
 import { leadOf, recordsOf } from "../../../analysis/vpc/dns-target.ts";
+import type { PlaceName } from "../../../analysis/vpc/groups.ts";
 import { clientsGroup } from "../../../analysis/vpc/names.ts";
 import { AdoptedSecurityGroup } from "../../../components/adopted-security-group.ts";
 import { ApiEndpoint } from "../../../components/api-endpoint.ts";
@@ -13,106 +14,111 @@ import { DnsRecords, type DnsRecordsArgs } from "../../../components/dns-records
 import { GroupAdmission, type AdmittedGroup } from "../../../components/group-admission.ts";
 import type { Network } from "../../../components/network.ts";
 import type { Peering } from "../../../components/peering.ts";
-import type { Standing } from "../../plan.ts";
+import type { Declaration } from "../../plan.ts";
 import { Adoption } from "../adoption.ts";
+import type { StageOrder } from "../order.ts";
 import type { Settings } from "../settings.ts";
-import type { Side } from "../shape.ts";
-import { madeAnew } from "./adoption.ts";
+import { recreatedNames } from "./adoption.ts";
 import { inheritance } from "./inheritance.ts";
 import { API, API_NAMES, CONTROL_PLANE, firstMemberHost, memberName } from "./names.ts";
-import { movingOf, type Member, type Moving } from "./settings.ts";
-import { controlPlaneAt, type ControlPlaneShape } from "./shape.ts";
+import { moveSettingsOf, type Member, type MoveSettings } from "./settings.ts";
+import { controlPlaneAt, controlPlaneStep, type ControlPlaneShape, type ControlPlaneStep } from "./shape.ts";
 import { mainUserData, userDataOf, type MemberTemplates } from "./user-data.ts";
 
-export interface Surroundings {
-  readonly networks: Readonly<Partial<Record<Side, Network>>>;
+const MEMBER_ADDRESS = defineRule({
+  code: "MEMBER-ADDRESS",
+  severity: "refuse",
+  rule: "the first member must be running, because the API's names point to it until the new VPC has a load balancer",
+  repair: "find the cause with `aws autoscaling describe-scaling-activities`, then preview again",
+});
+
+interface Dependencies {
+  readonly networks: Readonly<Partial<Record<PlaceName, Network>>>;
   readonly peering: Peering | null;
   /** Security groups of the workers in the new VPC. */
   readonly workers: readonly AdmittedGroup[];
   readonly options: pulumi.ComponentResourceOptions;
 }
 
-/** The control plane at one stage. */
-export class ControlPlane {
-  readonly #args: DeclarationArgs;
-
-  private constructor(args: DeclarationArgs) {
-    this.#args = args;
-  }
-
-  /**
-   * Null where it stays, or is not known to the program yet.
-   * @throws RunError where the API's names would lead to a machine that does not run
-   */
-  static at(settings: Settings, standing: Standing, userData: MemberTemplates): ControlPlane | null {
-    const moving = movingOf(settings);
-    const shape =
-      moving === null ? null : controlPlaneAt(standing.stage.name, settings.order, moving.members);
-    if (moving === null || shape === null) return null;
-    const address = shape.names === "member" ? addressOf(moving.first, standing.world) : null;
-    return new ControlPlane({ moving, shape, standing, userData, address });
-  }
-
-  declare(around: Surroundings): readonly pulumi.Resource[] {
-    const { moving, shape, standing } = this.#args;
-    const { stage, returning } = standing;
-    const adoption = new Adoption(moving.settings.config.adopt, standing);
-    const anew = madeAnew(moving, shape);
-    const transformation =
-      stage.name === "control-plane" && !returning
-        ? adoption.transformation
-        : adoption.takenOver((_, name) => (anew.has(name) ? null : name));
-    const options = { ...around.options, transformations: [transformation] };
-    return new Declaration(this.#args, { ...around, options }).declare();
-  }
+/**
+ * Works out the control plane's state at a stage, without declaring anything. Returns null if it does not move or is not adopted yet.
+ * @throws RunError if the API's names would point to a machine that is not running
+ */
+export function resolveControlPlane(
+  settings: Settings,
+  order: StageOrder,
+  declaration: Declaration,
+  userData: MemberTemplates,
+): ControlPlaneArgs | null {
+  const { stage, world, returning } = declaration;
+  const moving = moveSettingsOf(settings);
+  const shape = moving === null ? null : controlPlaneAt(stage.name, order, moving.members);
+  if (moving === null || shape === null) return null;
+  const step = controlPlaneStep(stage.name, order, moving.members, returning);
+  const address = shape.names === "member" ? addressOf(moving.first, world) : null;
+  return { moving, shape, step, declaration, userData, address };
 }
 
-/** @throws RunError where no machine runs: a name without an address would lead nowhere. */
+export function declareControlPlane(
+  args: ControlPlaneArgs,
+  dependencies: Dependencies,
+): readonly pulumi.Resource[] {
+  const { moving, shape, step, declaration } = args;
+  const adoption = new Adoption(moving.settings.config.adopt, declaration);
+  const recreated = recreatedNames(moving, shape);
+  const transformation = step.adopts
+    ? adoption.transformation
+    : adoption.alreadyAdopted((_, name) => (recreated.has(name) ? null : name));
+  const options = { ...dependencies.options, transformations: [transformation] };
+  return new ControlPlaneResources(args, { ...dependencies, options }).declare();
+}
+
 function addressOf({ name, group }: Member, { aws }: World): string {
   const [address] = aws === undefined ? [] : (leadOf({ group }, aws)?.values ?? []);
   if (address !== undefined) return address;
-  const finding = refuse(
-    "MEMBER-ADDRESS",
+  const finding = MEMBER_ADDRESS(
     `member ${name} of the control plane`,
     aws === undefined
       ? "has an address that was not read"
-      : `has no address: no machine of group ${group} runs`,
-    "the API's names lead to this machine until there is a load balancer in the new VPC",
-    `aws autoscaling describe-scaling-activities --auto-scaling-group-name '${group}'; then preview again`,
+      : `has no address: Auto Scaling group ${group} has no running instance`,
+    {
+      repair: `aws autoscaling describe-scaling-activities --auto-scaling-group-name '${group}'; then preview again`,
+    },
   );
   throw new pulumi.RunError(`nothing was changed: 1 problem\n\n${describe(finding)}\n`);
 }
 
 /** A stack begun with an earlier version may have turned the API's names into A records. They stay until `api-name`. */
-const areAddressRecords = ({ move, zoneId }: Moving, { aws }: World): boolean =>
+const areAddressRecords = ({ move, zoneId }: MoveSettings, { aws }: World): boolean =>
   move.api.names.some((name) => recordsOf(aws?.records ?? [], zoneId, name).some(({ type }) => type === "A"));
 
-interface DeclarationArgs {
-  readonly moving: Moving;
+interface ControlPlaneArgs {
+  readonly moving: MoveSettings;
   readonly shape: ControlPlaneShape;
-  readonly standing: Standing;
+  readonly step: ControlPlaneStep;
+  readonly declaration: Declaration;
   readonly userData: MemberTemplates;
-  /** Of the first member, where the API's names lead there. */
+  /** The first member's address, if the API's names point to it. */
   readonly address: string | null;
 }
 
-class Declaration {
-  readonly #args: DeclarationArgs;
-  readonly #around: Surroundings;
+class ControlPlaneResources {
+  readonly #args: ControlPlaneArgs;
+  readonly #dependencies: Dependencies;
   readonly #resources: pulumi.Resource[] = [];
 
-  constructor(args: DeclarationArgs, around: Surroundings) {
+  constructor(args: ControlPlaneArgs, dependencies: Dependencies) {
     this.#args = args;
-    this.#around = around;
+    this.#dependencies = dependencies;
   }
 
   declare(): readonly pulumi.Resource[] {
     const { shape, moving } = this.#args;
     const group = this.#securityGroup();
     const oldGroup = shape.oldSecurityGroup ? this.#oldSecurityGroup() : null;
-    this.#admissions(group, oldGroup);
+    this.#allowTraffic(group, oldGroup);
     const endpoint = shape.balancer === null ? null : this.#endpoint(shape.balancer);
-    const securityGroups: Readonly<Record<Side, pulumi.Input<string> | undefined>> = {
+    const securityGroups: Readonly<Record<PlaceName, pulumi.Input<string> | undefined>> = {
       old: oldGroup?.securityGroupId,
       new: group.securityGroupId,
     };
@@ -123,9 +129,9 @@ class Declaration {
 
   #securityGroup(): ControlPlaneSecurityGroup {
     const { moving } = this.#args;
-    const { options } = this.#around;
+    const { options } = this.#dependencies;
     const { config } = moving.settings;
-    const made = new ControlPlaneSecurityGroup(
+    const component = new ControlPlaneSecurityGroup(
       CONTROL_PLANE,
       {
         clusterTag: config.clusterTag,
@@ -135,16 +141,15 @@ class Declaration {
       },
       options,
     );
-    this.#resources.push(...made.resources);
-    return made;
+    this.#resources.push(...component.resources);
+    return component;
   }
 
-  /** Ranges from which the API is called. */
+  /** The CIDRs that may call the API. */
   get #clients(): readonly string[] {
     const { move, settings } = this.#args.moving;
-    const { old, new: fresh } = settings.config;
-    const leaving = this.#around.networks.old === undefined ? [] : old.cidrs;
-    return [...fresh.cidrs, ...leaving, ...move.api.admits];
+    const oldCidrs = this.#dependencies.networks.old === undefined ? [] : settings.config.old.cidrs;
+    return [...settings.config.new.cidrs, ...oldCidrs, ...move.api.admits];
   }
 
   #oldSecurityGroup(): AdmittedGroup {
@@ -155,17 +160,17 @@ class Declaration {
     const adopted = new AdoptedSecurityGroup(
       `${CONTROL_PLANE}-old`,
       { clusterTag, id, vpcId: this.#network("old").vpcId, protect: shape.protects.oldSecurityGroup },
-      this.#around.options,
+      this.#dependencies.options,
     );
     this.#resources.push(adopted.resource);
     return { name: "old", securityGroupId: id };
   }
 
-  /** Members of both VPCs, and members and workers, reach each other at every port. */
-  #admissions(group: ControlPlaneSecurityGroup, oldGroup: AdmittedGroup | null): void {
-    const { workers, peering, options } = this.#around;
+  /** Allows all traffic between the members in both VPCs, and between members and workers. */
+  #allowTraffic(group: ControlPlaneSecurityGroup, oldGroup: AdmittedGroup | null): void {
+    const { workers, peering, options } = this.#dependencies;
     const { clusterTag } = this.#args.moving.settings.config;
-    const admit = (
+    const allow = (
       name: string,
       own: string,
       others: readonly AdmittedGroup[],
@@ -179,17 +184,17 @@ class Declaration {
       );
       this.#resources.push(...admission.resources);
     };
-    admit("workers", "members", workers, {});
+    allow("workers", "members", workers, {});
     if (oldGroup !== null)
-      admit("members", "new", [oldGroup], { dependsOn: [...(peering?.resources ?? [])] });
+      allow("members", "new", [oldGroup], { dependsOn: [...(peering?.resources ?? [])] });
   }
 
-  #endpoint(side: Side): ApiEndpoint {
+  #endpoint(side: PlaceName): ApiEndpoint {
     const { moving, shape } = this.#args;
     const { config } = moving.settings;
     const { api } = moving.move;
     const network = this.#network(side);
-    const made = new ApiEndpoint(
+    const component = new ApiEndpoint(
       API,
       {
         clusterTag: config.clusterTag,
@@ -205,8 +210,9 @@ class Declaration {
         crossZone: api.crossZone,
         idleTimeoutSeconds: api.idleTimeoutSeconds,
         ...(shape.closesConnections ? { closesConnections: true } : {}),
-        // Its first target is alone for a while. A machine that calls itself through an internal balancer gets no answer where the client's
-        // address is kept (Elastic Load Balancing, "Client IP preservation"; AWS re:Post, target-connection-fails-load-balancer).
+        // The first target is the only one for a while. With client IP preservation, a machine cannot reach itself through
+        // an internal load balancer (Elastic Load Balancing, "Client IP preservation"; AWS re:Post,
+        // target-connection-fails-load-balancer).
         ...(side === "new"
           ? {
               preserveClientIp: false,
@@ -215,15 +221,15 @@ class Declaration {
           : {}),
         protect: shape.protects.balancer,
       },
-      this.#around.options,
+      this.#dependencies.options,
     );
-    this.#resources.push(...made.resources);
-    return made;
+    this.#resources.push(...component.resources);
+    return component;
   }
 
   #member(
     member: Member,
-    securityGroups: Readonly<Record<Side, pulumi.Input<string> | undefined>>,
+    securityGroups: Readonly<Record<PlaceName, pulumi.Input<string> | undefined>>,
     endpoint: ApiEndpoint | null,
   ): void {
     const { moving, shape, userData } = this.#args;
@@ -232,8 +238,8 @@ class Declaration {
     const subnetId = this.#network(side).privateSubnets[member.zone];
     const securityGroup = securityGroups[side];
     if (subnetId === undefined || securityGroup === undefined)
-      throw new RangeError(`member ${member.name} has no place in the ${side} VPC`);
-    const made = new ControlPlaneMember(
+      throw new RangeError(`member ${member.name} has no subnet or security group in the ${side} VPC`);
+    const component = new ControlPlaneMember(
       memberName(member.name),
       {
         clusterTag: settings.config.clusterTag,
@@ -263,32 +269,32 @@ class Declaration {
       },
       this.#memberOptions(member, side),
     );
-    this.#resources.push(...made.resources);
+    this.#resources.push(...component.resources);
   }
 
-  #memberOptions(member: Member, side: Side): pulumi.ComponentResourceOptions {
-    const { moving, standing } = this.#args;
-    const { options } = this.#around;
-    const { names } = moving.settings.order;
-    const enteredOrUndone = names[names.indexOf(standing.stage.name) + (standing.returning ? 1 : 0)];
+  #memberOptions(member: Member, side: PlaceName): pulumi.ComponentResourceOptions {
+    const { step, declaration } = this.#args;
+    const { options } = this.#dependencies;
     return {
       ...options,
-      // A member's resources change only once its machines are terminated and its volume is free.
-      ...(standing.stage.name === member.stage ? { dependsOn: [...standing.after] } : {}),
+      ...(step.released === member.name ? { dependsOn: [...declaration.after] } : {}),
       // A moving member bypasses the adoption, which would keep target groups of the VPC that it leaves.
       transformations:
-        enteredOrUndone === member.stage
-          ? [inheritance(standing, "moving")]
-          : [...(options.transformations ?? []), inheritance(standing, side === "new" ? "moved" : "waiting")],
+        step.moves === member.name
+          ? [inheritance(declaration, "moving")]
+          : [
+              ...(options.transformations ?? []),
+              inheritance(declaration, side === "new" ? "moved" : "waiting"),
+            ],
     };
   }
 
   /**
-   * The API's names stay CNAME records. While they point to the first member, a record of its own has that machine's address:
-   * terraform-provider-aws 6.46 replaces a record whose type changes, and the name would have no answer in between.
+   * The API's names stay CNAME records, and point to the first member through a separate A record. terraform-provider-aws
+   * 6.46 replaces a record whose type changes, so the name would briefly not resolve.
    */
   #names(endpoint: ApiEndpoint | null): void {
-    const { moving, address, standing } = this.#args;
+    const { moving, address, declaration } = this.#args;
     const { zoneId } = moving;
     const { names, ttlSeconds } = moving.move.api;
     const declare = (
@@ -296,7 +302,7 @@ class Declaration {
       args: Pick<DnsRecordsArgs, "target"> & Partial<DnsRecordsArgs>,
       after: readonly pulumi.Resource[] = [],
     ) => {
-      const options = pulumi.mergeOptions(this.#around.options, { dependsOn: [...after] });
+      const options = pulumi.mergeOptions(this.#dependencies.options, { dependsOn: [...after] });
       const { resources } = new DnsRecords(
         name,
         { zoneId, names, ttlSeconds, protect: true, ...args },
@@ -306,9 +312,9 @@ class Declaration {
       return resources;
     };
     if (address === null) {
-      if (endpoint === null) throw new RangeError("nothing is there for the API's names to lead to");
+      if (endpoint === null) throw new RangeError("the API's names have no target");
       declare(API_NAMES, { target: endpoint.loadBalancerDnsName });
-    } else if (areAddressRecords(moving, standing.world)) {
+    } else if (areAddressRecords(moving, declaration.world)) {
       declare(API_NAMES, { type: "A", target: address });
     } else {
       // The engine deletes it last, so after the stage has waited for the TTL of the names that pointed to it.
@@ -318,9 +324,9 @@ class Declaration {
     }
   }
 
-  #network(side: Side): Network {
-    const network = this.#around.networks[side];
-    if (network === undefined) throw new RangeError(`the ${side} VPC does not stand`);
+  #network(side: PlaceName): Network {
+    const network = this.#dependencies.networks[side];
+    if (network === undefined) throw new RangeError(`the ${side} VPC is not declared`);
     return network;
   }
 }

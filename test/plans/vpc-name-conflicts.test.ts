@@ -23,7 +23,7 @@ it("a VPC of that name is refused, with the key and the id to adopt it by", asyn
   expect(found).toMatchObject([
     { code: "ADOPT-MISSING", severity: "refuse", subject: "cluster-migration:vpc.adopt" },
   ]);
-  expect(found[0]?.message).toContain("2 things");
+  expect(found[0]?.message).toContain("2 existing resources");
   expect(found[0]?.repair).toContain("network-old-vpc: vpc-1, workers-role: prod-workers;");
   expect(found[0]?.repair).toContain("`make adopt STACK=prod`");
 });
@@ -33,7 +33,7 @@ it("of two of one name both are shown: nobody guesses", async () => {
   expect(found?.repair).toContain("network-old-vpc: vpc-1 or vpc-2");
 });
 
-it("what is adopted, or what the stack has made itself before it was cut short, is no stranger", async () => {
+it("what is adopted, or what the stack has made itself before it was cut short, is not a conflict", async () => {
   const find = has({ [VPC]: ["vpc-1"] });
   expect(await judge({ adopt: { [VPC]: "vpc-1" } }, [], find)).toEqual([]);
   expect(await judge({}, [VPC], find)).toEqual([]);
