@@ -1,4 +1,4 @@
-/** What is done to Nodes and their pods: cordon and uncordon, with a mark that says who did it; evictions. */
+/** Changes to Nodes and their pods: cordons, labels, annotations, deletion and eviction. */
 import type { V1Node } from "@kubernetes/client-node";
 import type { NodeFacts } from "../analysis/inventory.ts";
 import { ApiError, UnreachableError, type Api } from "./api.ts";
@@ -28,8 +28,8 @@ export async function uncordon(api: Api, name: string): Promise<boolean> {
 }
 
 /**
- * As kubeadm does it for a machine that joins (its phase mark-control-plane): no kubelet may give its node the label of a role. One that was
- * cordoned by this program, and did not leave after all, is opened again.
+ * Labels a joining node as kubeadm's mark-control-plane phase does, because a kubelet may not set role labels. Also
+ * uncordons a node that this program cordoned for a move that did not happen.
  */
 export async function markControlPlane(api: Api, node: NodeFacts): Promise<void> {
   const labels = { [CONTROL_PLANE]: "", [EXCLUDED]: "" };
@@ -40,7 +40,7 @@ export async function markControlPlane(api: Api, node: NodeFacts): Promise<void>
 /** Service controllers take nodes with this label out of their load balancers. Source: Kubernetes docs, "Well-Known Labels". */
 const EXCLUDED = "node.kubernetes.io/exclude-from-external-load-balancers";
 
-/** A node that is gone has left them. */
+/** Excludes the node from load balancers. Does nothing if the node is gone. */
 export async function leaveBalancers(api: Api, name: string): Promise<void> {
   try {
     await patch(api, name, { metadata: { labels: { [EXCLUDED]: "true" } } });
@@ -49,7 +49,7 @@ export async function leaveBalancers(api: Api, name: string): Promise<void> {
   }
 }
 
-/** Exactly this one. When another was quicker, or another node has this name by now, nothing is left to do. */
+/** Deletes the Node with this UID. Does nothing if it is gone or another Node now has its name. */
 export async function deleteNode(api: Api, { name, uid }: { name: string; uid: string }): Promise<void> {
   try {
     await api.request(`/api/v1/nodes/${name}`, {
@@ -61,7 +61,7 @@ export async function deleteNode(api: Api, { name, uid }: { name: string; uid: s
   }
 }
 
-/** An annotation of a Node; null takes it away. */
+/** Sets an annotation on a Node. A null value removes it. */
 export async function setMark(api: Api, node: string, key: string, value: string | null): Promise<void> {
   await patch(api, node, { metadata: { annotations: { [key]: value } } });
 }
@@ -76,19 +76,18 @@ async function patch(api: Api, name: string, body: unknown): Promise<void> {
 
 export type Eviction =
   | { readonly result: "accepted" }
-  /** Already gone, or another pod of the same name. */
+  /** The pod is gone, or another pod now has its name. */
   | { readonly result: "gone" }
-  /** 429: a budget does not allow it now. */
+  /** 429: a PodDisruptionBudget does not allow it now. */
   | { readonly result: "blocked"; readonly message: string }
-  /** No answer, or one that says nothing about this pod: the API server or its etcd is not well at the moment. */
+  /** The API server or etcd is unavailable, which says nothing about this pod. */
   | { readonly result: "away"; readonly message: string }
-  /** 403, 500 for several budgets, and others: it will not get better by waiting. */
+  /** An error that waiting does not fix, such as 403, or 500 for overlapping budgets. */
   | { readonly result: "refused"; readonly message: string };
 
 /**
- * Asks for one eviction of exactly this pod (UID precondition).
- * Sources: Kubernetes docs, API-initiated eviction: 429 a budget forbids it now, 500 misconfiguration such as several
- * budgets on one pod; kubectl's drain for namespaces that are being deleted.
+ * Requests one eviction, with the pod's UID as a precondition.
+ * Sources: Kubernetes docs, "API-initiated Eviction", for 429 and 500; kubectl drain for terminating namespaces.
  */
 export async function evict(
   api: Api,
@@ -116,7 +115,7 @@ export async function evict(
   }
 }
 
-/** Its pods are ended by the namespace's deletion, and gone in a moment. */
+/** The namespace's deletion will remove the pod shortly. */
 function isNamespaceTerminating(error: ApiError): boolean {
   const body = error.body as { details?: { causes?: readonly { reason?: string }[] } } | null;
   return (

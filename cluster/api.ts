@@ -1,15 +1,16 @@
 /**
- * The few calls this program makes to an API server: JSON, server-printed tables and watches, each with a time limit.
- * Authentication (certificates, tokens, exec plugins, proxies) is the official client library's; its generated calls
- * have neither a time limit nor server-printed tables, so requests are made here.
+ * A small Kubernetes client for JSON, server-printed tables and watches. The official library handles authentication
+ * (certificates, tokens, exec plugins, proxies), but its generated calls support neither timeouts nor tables.
  */
 import type { IncomingMessage } from "node:http";
 import https from "node:https";
 import { text as readText } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { KubeConfig } from "@kubernetes/client-node";
+import { isObject, parseJson } from "../analysis/support/json.ts";
+import { errorText } from "../analysis/support/text.ts";
 
-/** The API server answered, and its answer is no. */
+/** The API server returned an error status. */
 export class ApiError extends Error {
   readonly status: number;
   /** `reason` of the returned Status, e.g. `NotFound`, `Conflict`, `TooManyRequests`. */
@@ -17,34 +18,25 @@ export class ApiError extends Error {
   readonly body: unknown;
 
   constructor(method: string, path: string, status: number, body: unknown) {
-    const fields = (typeof body === "object" && body !== null ? body : {}) as {
-      message?: unknown;
-      reason?: unknown;
-    };
-    const message = typeof fields.message === "string" ? fields.message : "no message";
-    super(`${method} ${path}: ${status} ${message}`);
+    const { message, reason } = isObject(body) ? body : {};
+    super(`${method} ${path}: ${status} ${typeof message === "string" ? message : "no message"}`);
     this.name = "ApiError";
     this.status = status;
-    this.reason = typeof fields.reason === "string" ? fields.reason : "";
+    this.reason = typeof reason === "string" ? reason : "";
     this.body = body;
   }
 }
 
-/** No answer: connection refused, reset, timed out, or TLS that does not fit. */
+/** The connection was refused, was reset or timed out, or the TLS handshake failed. */
 export class UnreachableError extends Error {
   constructor(server: string, cause: unknown) {
-    super(`${server} does not answer: ${cause instanceof Error ? describeCause(cause) : String(cause)}`, {
-      cause,
-    });
+    super(`${server} does not answer: ${describeCause(cause)}`, { cause });
     this.name = "UnreachableError";
   }
 }
 
-function describeCause(error: Error): string {
-  if (error instanceof AggregateError)
-    return error.errors.map((one) => (one instanceof Error ? one.message : String(one))).join("; ");
-  return error.message;
-}
+const describeCause = (cause: unknown): string =>
+  cause instanceof AggregateError ? cause.errors.map(errorText).join("; ") : errorText(cause);
 
 export interface Request {
   readonly method?: "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
@@ -82,10 +74,10 @@ function isStarting({ status, body }: Answer): boolean {
 export class Api {
   readonly server: string;
   readonly #config: KubeConfig;
-  /** The library's own agent makes a TLS handshake for every request; during a drain they are most of the work. */
+  /** The library's agent does a TLS handshake for every request, which would be most of the work of a drain. */
   readonly #agent = new https.Agent({ keepAlive: true, timeout: IDLE_MS });
   #auth: { options: https.RequestOptions; until: number } | undefined;
-  /** Set once the server looked like a starting one for too long: some clusters deny `/readyz` permanently. */
+  /** Set once the server has seemed to be starting for too long, because some clusters always deny `/readyz`. */
   #denialsAreFinal = false;
 
   constructor(config: KubeConfig) {
@@ -108,11 +100,11 @@ export class Api {
   }
 
   /**
-   * A starting API server denies everyone, in the words of a missing permission. So a denial counts only if it comes after
-   * the server has said that it is started. A denied request changed nothing, so writes are safe to repeat.
+   * A starting API server denies every request as if a permission were missing. So a denial counts only after the server
+   * reports that it has started. A denied request changed nothing, so writes are safe to repeat.
    */
   async #repeatOnceStarted(path: string, request: Request): Promise<Answer> {
-    // One connection, so that both questions reach the same server behind a TCP load balancer.
+    // One connection, so that both requests reach the same server behind a TCP load balancer.
     const agent = new https.Agent({ keepAlive: true, maxSockets: 1 });
     const stop = request.signal === undefined ? {} : { signal: request.signal };
     const deadline = Date.now() + STARTING_MS;
@@ -139,7 +131,7 @@ export class Api {
     return (await this.request(path, options)) as T;
   }
 
-  /** Like `get`, but null where the object does not exist. */
+  /** Like `get`, but returns null if the object does not exist. */
   async find<T>(path: string): Promise<T | null> {
     try {
       return await this.get<T>(path);
@@ -149,10 +141,7 @@ export class Api {
     }
   }
 
-  /**
-   * All items of a collection, page by page, with the resource version of their snapshot. A snapshot that expires between
-   * two pages (410) is left for a new one.
-   */
+  /** Lists all pages of a collection. Starts over if the list's snapshot expires between two pages (410). */
   async list<T>(
     path: string,
     query: Readonly<Record<string, string>> = {},
@@ -190,7 +179,10 @@ export class Api {
     return { items, resourceVersion };
   }
 
-  /** Changes from `resourceVersion` on, until the server ends the watch (it does so every few minutes) or `signal` fires. */
+  /**
+   * Yields changes after `resourceVersion` until `signal` fires or the server closes the watch, as it does every few
+   * minutes.
+   */
   async *watch<T>(
     path: string,
     resourceVersion: string,
@@ -234,7 +226,7 @@ export class Api {
         url,
         {
           ...auth,
-          // An agent for a proxy is of a subclass, and stays.
+          // Keep a proxy agent, which is a subclass.
           agent: auth.agent?.constructor === https.Agent ? agent : auth.agent,
           method: request.method ?? "GET",
           timeout: request.timeoutMs ?? 10_000,
@@ -273,9 +265,6 @@ export class Api {
 }
 
 function parse(text: string): unknown {
-  try {
-    return JSON.parse(text) as unknown;
-  } catch {
-    return text;
-  }
+  const parsed = parseJson(text);
+  return parsed.ok ? parsed.value : text;
 }

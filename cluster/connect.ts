@@ -1,11 +1,41 @@
-/** From the config's kubeconfig and context to a reachable API server, or to one finding that says why not. */
+/** Opens the cluster that the config names, and turns connection errors into findings. */
 import { existsSync } from "node:fs";
 import { homedir } from "node:os";
 import path from "node:path";
-import type { Finding } from "../analysis/finding.ts";
+import { defineRule, type Finding } from "../analysis/finding.ts";
 import { nearest } from "../analysis/support/suggest.ts";
+import { errorText } from "../analysis/support/text.ts";
 import { Api, ApiError, UnreachableError } from "./api.ts";
 import { newKubeConfig } from "./kube-config.ts";
+
+const CLUSTER_KUBECONFIG = defineRule({
+  code: "CLUSTER-KUBECONFIG",
+  severity: "refuse",
+  rule: "the config must name a kubeconfig that kubectl can read; no other kubeconfig is used",
+  repair: "set the path of a kubeconfig, absolute or relative to the project's folder",
+});
+const CLUSTER_CONTEXT = defineRule({
+  code: "CLUSTER-CONTEXT",
+  severity: "refuse",
+  rule: "the kubeconfig must contain the configured context and its cluster",
+  repair: "pulumi config set --path cluster.context NAME",
+});
+const CLUSTER_UNREACHABLE = defineRule({
+  code: "CLUSTER-UNREACHABLE",
+  severity: "hold",
+  rule: "nothing is planned or changed on a cluster that cannot be read",
+  repair:
+    "restore the connection to the API server (network, VPN, tunnel), then run again; nothing was changed",
+});
+const CLUSTER_DENIED = defineRule({
+  code: "CLUSTER-DENIED",
+  severity: "refuse",
+  rule: "the context's user needs permission to read nodes, pods, PodDisruptionBudgets and workloads (docs/permissions.md)",
+  repair: "grant the permissions, or choose a context that has them",
+});
+
+const KUBECONFIG_KEY = "cluster-migration:cluster.kubeconfig";
+const CONTEXT_KEY = "cluster-migration:cluster.context";
 
 export interface Access {
   /** Path; `~/` is the home folder. */
@@ -13,7 +43,7 @@ export interface Access {
   readonly context: string;
 }
 
-/** Thrown with everything that is wrong; its message is ready for people. */
+/** The cluster or an external system could not be read. The finding explains why to the user. */
 export class ConnectError extends Error {
   readonly finding: Finding;
   constructor(finding: Finding) {
@@ -27,57 +57,36 @@ export function expandHome(file: string): string {
   return file === "~" || file.startsWith("~/") ? path.join(homedir(), file.slice(1)) : file;
 }
 
-/** Reads the kubeconfig; does not speak to the cluster yet. */
+/** Reads the kubeconfig without contacting the cluster. */
 export function openCluster(access: Access): Api {
   const file = expandHome(access.kubeconfig);
-  if (!existsSync(file)) {
-    throw new ConnectError({
-      code: "CLUSTER-KUBECONFIG",
-      severity: "refuse",
-      subject: "cluster-migration:cluster.kubeconfig",
-      message: `there is no file '${access.kubeconfig}'`,
-      rule: "the kubeconfig named in the config is the one that is used, no other",
-      repair: "write the path of a kubeconfig, absolute or relative to the project's folder",
-    });
-  }
+  if (!existsSync(file))
+    throw new ConnectError(CLUSTER_KUBECONFIG(KUBECONFIG_KEY, `there is no file '${access.kubeconfig}'`));
   const config = newKubeConfig();
   try {
     config.loadFromFile(file);
   } catch (error) {
-    throw new ConnectError({
-      code: "CLUSTER-KUBECONFIG",
-      severity: "refuse",
-      subject: "cluster-migration:cluster.kubeconfig",
-      message: `'${access.kubeconfig}' cannot be read as a kubeconfig: ${(error as Error).message}`,
-      rule: "a kubeconfig as kubectl reads it",
-      repair: "compare with `kubectl config view --raw`",
-    });
+    const message = `'${access.kubeconfig}' cannot be read as a kubeconfig: ${errorText(error)}`;
+    const repair = "compare it with `kubectl config view --raw`";
+    throw new ConnectError(CLUSTER_KUBECONFIG(KUBECONFIG_KEY, message, { repair }));
   }
   const contexts = config.getContexts().map((context) => context.name);
   if (!contexts.includes(access.context)) {
     const suggestion = nearest(access.context, contexts);
-    throw new ConnectError({
-      code: "CLUSTER-CONTEXT",
-      severity: "refuse",
-      subject: "cluster-migration:cluster.context",
-      message: `'${access.context}' is not a context of '${access.kubeconfig}'`,
-      rule: `the contexts there: ${contexts.join(", ") || "none"}`,
-      repair:
-        suggestion === null
-          ? "pulumi config set --path cluster.context NAME"
-          : `did you mean '${suggestion}'? pulumi config set --path cluster.context ${suggestion}`,
-    });
+    const message = `'${access.context}' is not a context of '${access.kubeconfig}' (contexts: ${contexts.join(", ") || "none"})`;
+    const repair =
+      suggestion === null
+        ? undefined
+        : `did you mean '${suggestion}'? pulumi config set --path cluster.context ${suggestion}`;
+    throw new ConnectError(CLUSTER_CONTEXT(CONTEXT_KEY, message, { repair }));
   }
   config.setCurrentContext(access.context);
   if (config.getCurrentCluster() === null) {
-    throw new ConnectError({
-      code: "CLUSTER-CONTEXT",
-      severity: "refuse",
-      subject: "cluster-migration:cluster.context",
-      message: `context '${access.context}' names cluster '${config.getContextObject(access.context)?.cluster ?? ""}', which '${access.kubeconfig}' does not have`,
-      rule: `the clusters there: ${config.clusters.map((one) => one.name).join(", ") || "none"}`,
-      repair: "compare with `kubectl config view`, and mend the kubeconfig or choose another context",
-    });
+    const missing = config.getContextObject(access.context)?.cluster ?? "";
+    const clusters = config.clusters.map((one) => one.name).join(", ") || "none";
+    const message = `context '${access.context}' names cluster '${missing}', which is not in '${access.kubeconfig}' (clusters: ${clusters})`;
+    const repair = "fix the kubeconfig (see `kubectl config view`), or choose another context";
+    throw new ConnectError(CLUSTER_CONTEXT(CONTEXT_KEY, message, { repair }));
   }
   return new Api(config);
 }
@@ -87,29 +96,16 @@ export const isUntrusted = (error: unknown): boolean =>
   error instanceof UnreachableError &&
   /CERT|SIGNATURE/u.test((error.cause as NodeJS.ErrnoException | undefined)?.code ?? "");
 
-/** What to tell people when a call to the cluster failed. */
+/** The finding for a call that got no answer or was denied; undefined for any other error. */
 export function unreachable(error: unknown): Finding | undefined {
   if (error instanceof UnreachableError) {
-    return {
-      code: "CLUSTER-UNREACHABLE",
-      severity: "hold",
-      subject: "cluster-migration:cluster",
-      message: error.message,
-      rule: "nothing is planned or changed on a cluster that cannot be read",
+    return CLUSTER_UNREACHABLE("cluster-migration:cluster", error.message, {
       repair: isUntrusted(error)
         ? "check the server's address and certificate authority in the kubeconfig, then run again"
-        : "bring back the path to the API server (network, VPN, tunnel), then run again: nothing was changed",
-    };
+        : undefined,
+    });
   }
-  if (error instanceof ApiError && (error.status === 401 || error.status === 403)) {
-    return {
-      code: "CLUSTER-DENIED",
-      severity: "refuse",
-      subject: "cluster-migration:cluster.context",
-      message: error.message,
-      rule: "the user of this context may read nodes, pods, budgets and workloads (docs/permissions.md)",
-      repair: "choose a context with the rights, or grant them",
-    };
-  }
+  if (error instanceof ApiError && (error.status === 401 || error.status === 403))
+    return CLUSTER_DENIED(CONTEXT_KEY, error.message);
   return undefined;
 }

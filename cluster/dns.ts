@@ -1,4 +1,4 @@
-/** Asks resolvers, over the network and one by one, what they answer for a name at this moment. */
+/** Queries each DNS resolver directly for its current answer. */
 import { randomInt } from "node:crypto";
 import { createSocket } from "node:dgram";
 import { getServers } from "node:dns";
@@ -7,18 +7,19 @@ import type * as dnsPacket from "dns-packet";
 import type { Answer, Packet } from "dns-packet";
 import { z } from "zod";
 import type { DnsAnswer } from "../analysis/aws.ts";
+import { errorText } from "../analysis/support/text.ts";
 import { sideBySide } from "./side-by-side.ts";
 
 export const DnsAccess = z.strictObject({
-  /** `*` as first label: a name below it is asked for. */
+  /** For a wildcard, a name that it covers is queried. */
   names: z.array(z.string()),
-  /** `host:port`, `[address]:port` for IPv6. Empty: those of the system. */
+  /** `host:port`, or `[address]:port` for IPv6. An empty list means the system's resolvers. */
   resolvers: z.array(z.string()),
 });
 export type DnsAccess = z.output<typeof DnsAccess>;
 
 export interface DnsTiming {
-  /** One packet; a lost one is sent once more. */
+  /** The timeout for one packet. A lost packet is resent once. */
   readonly timeoutMs: number;
 }
 
@@ -28,10 +29,10 @@ const QUESTIONS_AT_ONCE = 32;
 const DNS_PORT = 53;
 /** Bits of the header. Source: RFC 1035, 4.1.1. */
 const FLAG = { recursionDesired: 0x0100, truncated: 0x0200 } as const;
-/** Stands for any name below a wildcard: nobody will have made a record of its own for it. */
+/** Replaces a wildcard's `*`. This name is unlikely to have a record of its own. */
 const PROBE_LABEL = "cluster-migration-probe";
 
-/** One answer for each name and resolver. A resolver that does not answer is an answer with an error, never an exception. */
+/** Returns one answer for each name and resolver. A resolver's failure is returned in `error`, never thrown. */
 export async function askDns(
   access: DnsAccess,
   signal: AbortSignal,
@@ -46,12 +47,11 @@ export async function askDns(
       const packet = await exchange(packets, resolver, name.replace(/^\*\./, `${PROBE_LABEL}.`), timeoutMs);
       return { name, resolver, ...readAnswer(packet) };
     } catch (error) {
-      return { name, resolver, chain: [], error: error instanceof Error ? error.message : String(error) };
+      return { name, resolver, chain: [], error: errorText(error) };
     }
   });
 }
 
-/** As Node's resolver reads them from the system's settings. */
 const systemResolvers = (): string[] =>
   getServers().map((server) => {
     if (server.startsWith("[") || /^[^:]+:\d+$/.test(server)) return server;
@@ -60,7 +60,7 @@ const systemResolvers = (): string[] =>
 
 type WireFormat = Pick<typeof dnsPacket, "encode" | "decode" | "streamEncode" | "streamDecode">;
 
-/** Loaded where it is needed: every command reads this file's schema. */
+/** Loaded lazily, because every command imports this file's schema. */
 const wireFormat = async (): Promise<WireFormat> => await import("dns-packet");
 
 interface Server {
@@ -71,7 +71,7 @@ interface Server {
 function readServer(resolver: string): Server {
   const found = /^(?:\[([^\]]+)\]|([^:]+)):(\d{1,5})$/.exec(resolver);
   const host = found?.[1] ?? found?.[2];
-  if (host === undefined) throw new Error(`'${resolver}' is no resolver: write it as host:port`);
+  if (host === undefined) throw new Error(`'${resolver}' is not a resolver address: write it as host:port`);
   return { host, port: Number(found?.[3]) };
 }
 
@@ -117,10 +117,9 @@ async function overUdp(
       });
       socket.on("message", (bytes) => {
         const answer = decode(() => packets.decode(bytes));
-        // What is not the answer to this question is not listened to.
-        if (answer !== null && fits(answer, question)) resolve(answer);
+        if (answer !== null && isResponseTo(answer, question)) resolve(answer);
       });
-      // Connected: only the resolver's packets come in, and a closed port is an error at once.
+      // A connected socket receives only the resolver's packets, and fails at once if the port is closed.
       socket.connect(port, host, () => {
         socket.send(packets.encode(question), (error) => {
           if (error !== null) reject(error);
@@ -154,8 +153,8 @@ async function overTcp(
         received = Buffer.concat([received, bytes]);
         if (received.length < 2 || received.length < 2 + received.readUInt16BE(0)) return;
         const answer = decode(() => packets.streamDecode(received));
-        if (answer !== null && fits(answer, question)) resolve(answer);
-        else reject(new Error("the answer is not one to the question that was asked"));
+        if (answer !== null && isResponseTo(answer, question)) resolve(answer);
+        else reject(new Error("the response does not match the query"));
       });
       socket.write(packets.streamEncode(question));
     });
@@ -172,7 +171,7 @@ function decode(read: () => Packet): Packet | null {
   }
 }
 
-const fits = (answer: Packet, question: Packet): boolean =>
+const isResponseTo = (answer: Packet, question: Packet): boolean =>
   answer.type === "response" &&
   answer.id === question.id &&
   answer.questions?.[0]?.name.toLowerCase() === question.questions?.[0]?.name.toLowerCase();

@@ -1,11 +1,11 @@
-/** Where a Service's connections go, read from its EndpointSlices. */
+/** Reads a Service's endpoints from its EndpointSlices. */
 import type { V1EndpointSlice } from "@kubernetes/client-node";
 import type { EndpointFacts } from "../analysis/inventory.ts";
 
 const serviceName = ({ metadata }: V1EndpointSlice): string | undefined =>
   metadata?.labels?.["kubernetes.io/service-name"];
 
-/** `namespace/name` of the Service; null: it is nobody's, since that stands in a label alone. */
+/** The Service's `namespace/name`; null if the slice lacks the label that links it to a Service. */
 export function serviceOf(slice: V1EndpointSlice): string | null {
   const name = serviceName(slice);
   return name === undefined ? null : `${slice.metadata?.namespace ?? ""}/${name}`;
@@ -15,7 +15,7 @@ export function endpointFacts(slice: V1EndpointSlice): EndpointFacts[] {
   const { metadata, endpoints } = slice;
   const service = serviceName(slice);
   if (service === undefined) return [];
-  // Of a Service without endpoints the API gives null.
+  // The API returns null for a Service without endpoints.
   return ((endpoints as V1EndpointSlice["endpoints"] | null | undefined) ?? []).map(
     ({ targetRef, conditions }) => ({
       namespace: metadata?.namespace ?? "",

@@ -1,9 +1,9 @@
 /** Stops long work when its signal fires. */
 
-/** Stopped from outside; what was done so far is in the evidence, and the same command goes on from there. */
+/** The command was stopped from outside. Its progress is in the evidence, and running it again resumes the work. */
 export class Interrupted extends Error {
   constructor(reason: string) {
-    super(`${reason}; run the same \`pulumi up\` again to go on from here`);
+    super(`${reason}; run the same \`pulumi up\` again to continue`);
     this.name = "Interrupted";
   }
 }

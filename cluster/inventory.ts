@@ -1,4 +1,4 @@
-/** Reads a live cluster into the one inventory that every analysis works on. */
+/** Reads a live cluster into the inventory that every analysis uses. */
 import type {
   V1CSINode,
   V1Deployment,
@@ -35,11 +35,11 @@ import { attachmentFacts, claimFacts, volumeFacts, volumeLimitFacts } from "./st
 import { webhookFacts, type WebhookConfiguration } from "./webhooks.ts";
 
 /**
- * Read-only, paged. Several collections are read side by side; each is a snapshot of its own. Webhooks, Services, their
- * endpoints, claims, volumes, attachments and their limits are left out where the account may not list them.
+ * Collections are read concurrently and do not form one consistent snapshot. Webhooks, Services, endpoints, claims,
+ * volumes, attachments and volume limits are omitted if the user may not list them.
  */
 export async function readInventory(api: Api): Promise<Inventory> {
-  const [system, namespaces, version, nodes, pods, budgets, workloads, more] = await Promise.all([
+  const [system, namespaces, version, nodes, pods, budgets, workloads, optional] = await Promise.all([
     api.get<{ metadata?: { uid?: string } }>("/api/v1/namespaces/kube-system"),
     api.list<V1Namespace>("/api/v1/namespaces"),
     api.get<{ gitVersion?: string }>("/version"),
@@ -47,7 +47,7 @@ export async function readInventory(api: Api): Promise<Inventory> {
     api.list<V1Pod>("/api/v1/pods"),
     api.list<V1PodDisruptionBudget>("/apis/policy/v1/poddisruptionbudgets"),
     readWorkloads(api),
-    readMore(api),
+    readOptional(api),
   ]);
   return {
     cluster: clusterFacts(system.metadata?.uid ?? "", version.gitVersion ?? "", pods.items),
@@ -56,13 +56,13 @@ export async function readInventory(api: Api): Promise<Inventory> {
     pods: pods.items.map(podFacts),
     budgets: budgets.items.map(budgetFacts),
     workloads,
-    ...more,
+    ...optional,
   };
 }
 
 const ADMISSION = "/apis/admissionregistration.k8s.io/v1";
 
-async function readMore(
+async function readOptional(
   api: Api,
 ): Promise<
   Pick<
@@ -93,7 +93,7 @@ async function readMore(
   };
 }
 
-/** Null: forbidden. What was not read is "not decided" wherever it is asked about, never "there is none". */
+/** Returns null if listing is forbidden, so that checks report "not decided" instead of seeing an empty list. */
 async function listIfAllowed<T>(api: Api, path: string): Promise<T[] | null> {
   try {
     return (await api.list<T>(path)).items;
@@ -120,7 +120,7 @@ export async function readWorkloads(api: Api): Promise<WorkloadFacts[]> {
   ];
 }
 
-/** @param uid  of the namespace `kube-system` */
+/** @param uid  the UID of the namespace `kube-system` */
 export function clusterFacts(uid: string, serverVersion: string, pods: readonly V1Pod[]): ClusterFacts {
   const qps = controllerQps(pods);
   return { uid, serverVersion, ...(qps === undefined ? {} : { controllerQps: qps }) };
@@ -135,7 +135,7 @@ export const namespaceFacts = ({ metadata }: V1Namespace): NamespaceFacts => ({
 /** As `kubectl get nodes -o wide` shows it: `Talos (v1.9.5)`. */
 const TALOS = /^Talos \((v\d+\.\d+\.\d+(-(alpha|beta|rc)\.\d+)?)\b.*\)$/;
 
-/** The label by which a node of the control plane is told. */
+/** The label that identifies a control plane node. */
 export const CONTROL_PLANE = "node-role.kubernetes.io/control-plane";
 
 export function nodeFacts(node: V1Node): NodeFacts {
@@ -166,12 +166,9 @@ export function nodeFacts(node: V1Node): NodeFacts {
   };
 }
 
-/**
- * In whole seconds, as the API writes times. What it waited for a node is not counted. A pod that was not Ready for a while tells of the
- * last time only.
- */
+/** The time from scheduling to the pod's latest transition to Ready, in whole seconds like the API's timestamps. */
 function readyAfter({ status }: V1Pod): number | undefined {
-  // Texts, whatever the client library's types say.
+  // The timestamps are strings, despite the client library's types.
   const since = (type: string): number => {
     const found = status?.conditions?.find((one) => one.type === type && one.status === "True");
     return Date.parse(String(found?.lastTransitionTime));
@@ -199,7 +196,7 @@ export function podFacts(pod: V1Pod): PodFacts {
     terminating: pod.metadata?.deletionTimestamp !== undefined,
     controller: controllerOf(pod.metadata?.ownerReferences),
     mirror: "kubernetes.io/config.mirror" in (pod.metadata?.annotations ?? {}),
-    // One that names no source is an emptyDir (SetDefaults_Volume of kubernetes, pkg/apis/core/v1).
+    // A volume without a source is an emptyDir (SetDefaults_Volume of kubernetes, pkg/apis/core/v1).
     emptyDirs: (pod.spec?.volumes ?? [])
       .filter((one) => one.emptyDir !== undefined || Object.keys(one).length === 1)
       .map((one) => one.name),
@@ -213,7 +210,7 @@ export function podFacts(pod: V1Pod): PodFacts {
       value: one.value ?? "",
       effect: one.effect ?? "",
     })),
-    // The API server writes both down as it admits the pod, whatever its class becomes later.
+    // The API server sets both at admission. Later changes to the PriorityClass do not affect them.
     priority: pod.spec?.priority ?? 0,
     neverPreempts: pod.spec?.preemptionPolicy === "Never",
     finalizers: pod.metadata?.finalizers ?? [],
@@ -222,7 +219,7 @@ export function podFacts(pod: V1Pod): PodFacts {
   };
 }
 
-/** Of the annotations that AWS's cloud provider and its load balancer controller read. */
+/** Reads the annotations that AWS's cloud provider and load balancer controller use. */
 function healthCheckOf({ metadata }: V1Service): Pick<ServiceFacts, "healthCheck"> {
   const numberIn = (key: string): number | null => {
     const text = metadata?.annotations?.[`service.beta.kubernetes.io/aws-load-balancer-healthcheck-${key}`];
@@ -274,7 +271,7 @@ export function serviceFacts(service: V1Service): ServiceFacts {
 
 export function budgetFacts(budget: V1PodDisruptionBudget): BudgetFacts {
   const status = budget.status;
-  // It leaves the generation that it has seen as it was then (failSafe in pkg/controller/disruption).
+  // A failed sync leaves observedGeneration unchanged (failSafe in pkg/controller/disruption).
   const failed = status?.conditions?.find(
     ({ status, reason }) => status === "False" && reason === "SyncFailed",
   );
@@ -299,7 +296,7 @@ export function budgetFacts(budget: V1PodDisruptionBudget): BudgetFacts {
   };
 }
 
-/** What makes pods after a template, whatever its kind. */
+/** Any kind of workload with a pod template. */
 export type Templated = Pick<V1Deployment, "metadata" | "kind"> & {
   spec?: {
     replicas?: number;

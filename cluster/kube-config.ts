@@ -1,12 +1,12 @@
 /**
- * The official library's reader of kubeconfigs, without the library's 700 generated models: nothing here uses their code, and
- * loading them is half of what it costs to start a command (docs/benchmarks.md).
+ * Loads the official library's kubeconfig reader without its 700 generated models. They are unused, and loading them takes
+ * half of a command's startup time (docs/benchmarks.md).
  */
 import { createRequire, registerHooks } from "node:module";
 import type { KubeConfig } from "@kubernetes/client-node";
 
 const READER = "@kubernetes/client-node/dist/config.js";
-/** What the reader takes from the models, for `makeApiClient` alone. */
+/** Stubs the reader's imports from the models, which only `makeApiClient` uses. */
 const NO_MODELS = "data:text/javascript,export const createConfiguration = null, ServerConfiguration = null;";
 
 interface Reader {
@@ -14,7 +14,7 @@ interface Reader {
 }
 let reader: Reader | undefined;
 
-/** Empty: `loadFromFile` fills it. Its `makeApiClient` does not work. */
+/** Returns an empty config for `loadFromFile` to fill. Its `makeApiClient` does not work. */
 export function newKubeConfig(): KubeConfig {
   reader ??= load();
   return new reader.KubeConfig();

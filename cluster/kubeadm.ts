@@ -1,10 +1,17 @@
 /** Reads the ClusterConfiguration that kubeadm keeps in the cluster (kubeadm.k8s.io v1beta3 and v1beta4). */
 import { parse, YAMLError } from "yaml";
 import { z } from "zod";
-import type { KubeadmFacts } from "../analysis/etcd/upgrade.ts";
-import { refuse } from "../analysis/finding.ts";
+import type { KubeadmFacts } from "../analysis/etcd/facts.ts";
+import { defineRule } from "../analysis/finding.ts";
 import { ApiError, type Api } from "./api.ts";
 import { ConnectError } from "./connect.ts";
+
+const KUBEADM_CONFIG = defineRule({
+  code: "KUBEADM-CONFIG",
+  severity: "refuse",
+  rule: "`kubeadm upgrade` takes the cluster's settings from the ConfigMap kubeadm-config, so it must be valid",
+  repair: "correct it: kubectl -n kube-system edit configmap kubeadm-config",
+});
 
 /** A list in v1beta4, a map in v1beta3. */
 const FlagNames = z.union([
@@ -40,20 +47,17 @@ export async function readKubeadmConfig(api: Api): Promise<KubeadmFacts | undefi
     };
   } catch (error) {
     if (error instanceof ApiError && [403, 404].includes(error.status)) return undefined;
-    if (error instanceof YAMLError) throw malformed(error.message.split("\n")[0] ?? "");
-    if (error instanceof z.ZodError)
-      throw malformed(error.issues.map(({ path, message }) => `${path.join(".")}: ${message}`).join("; "));
-    throw error;
+    if (!(error instanceof YAMLError || error instanceof z.ZodError)) throw error;
+    throw new ConnectError(
+      KUBEADM_CONFIG(
+        "ConfigMap kube-system/kubeadm-config",
+        `its ClusterConfiguration cannot be read: ${parseProblem(error)}`,
+      ),
+    );
   }
 }
 
-const malformed = (why: string): ConnectError =>
-  new ConnectError(
-    refuse(
-      "KUBEADM-CONFIG",
-      "ConfigMap kube-system/kubeadm-config",
-      `its ClusterConfiguration cannot be read: ${why}`,
-      "`kubeadm upgrade` takes the cluster's settings from this ConfigMap",
-      "correct it: kubectl -n kube-system edit configmap kubeadm-config",
-    ),
-  );
+const parseProblem = (error: YAMLError | z.ZodError): string =>
+  error instanceof YAMLError
+    ? (error.message.split("\n")[0] ?? "")
+    : error.issues.map(({ path, message }) => `${path.join(".")}: ${message}`).join("; ");

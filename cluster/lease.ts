@@ -1,10 +1,8 @@
 /**
- * One mutating command at a time on a cluster: a Lease in kube-system, as leader election uses it.
- * A run that was killed leaves its lease behind; the next one waits until it has expired, or takes it over at once when
- * the holder was a process of this machine that no longer lives.
- * Source of the rule: coordination.k8s.io/v1 Lease (holderIdentity, renewTime, leaseDurationSeconds); as in client-go's
- * leader election a lease has expired when it was not renewed for its duration by the watcher's own clock, since clocks of
- * two machines may differ.
+ * A coordination.k8s.io/v1 Lease in kube-system lets only one mutating command run on a cluster at a time.
+ * A killed run leaves its lease behind. The next run waits for it to expire, or takes it at once if the holder was a local
+ * process that has exited. Clocks differ between machines, so expiry is measured on the waiter's clock, as in client-go's
+ * leader election.
  */
 import { randomUUID } from "node:crypto";
 import { hostname } from "node:os";
@@ -15,10 +13,10 @@ const PATH = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases";
 const NAME = "cluster-migration";
 const DURATION_SECONDS = 30;
 const RENEW_MS = 5_000;
-/** A renewal so many durations ago is old by any clock: no need to watch it. */
-const OLD_BY_ANY_CLOCK = 20;
+/** A renewal this many lease durations old has expired despite any clock skew, so there is no need to wait. */
+const STALE_DURATIONS = 20;
 
-/** What is read and written of a Lease; everything else on it goes back as it came. */
+/** Only the fields in use. All others are written back unchanged. */
 interface Lease {
   readonly spec?: {
     readonly holderIdentity?: string;
@@ -38,31 +36,31 @@ export interface AcquireOptions {
   /** Called when another holder has taken the lease: the work must stop. */
   readonly lost: (reason: string) => void;
   readonly wait: (milliseconds: number) => Promise<void>;
-  /** Repeats a call while the API server is away. */
+  /** Retries a call while the API server is unavailable. */
   readonly retried: <T>(work: () => Promise<T>) => Promise<T>;
 }
 
 /** Waits for the lease, takes it and renews it until released. */
 export async function acquireLease(api: Api, options: AcquireOptions): Promise<Held> {
   const identity = `${hostname()}/${process.pid}/${randomUUID().slice(0, 8)}/${options.what}`;
-  let told = false;
+  let reported = false;
   const watched = { renewTime: "", since: performance.now() };
   for (;;) {
     options.signal.throwIfAborted();
-    const asked = performance.now();
+    const readStarted = performance.now();
     const current = await options.retried(() => api.find<Lease>(`${PATH}/${NAME}`));
-    // The holder could not renew while the API server was away, so that time does not count against it.
-    watched.since += performance.now() - asked;
+    // The holder could not renew while the API server was unavailable, so that time does not count against it.
+    watched.since += performance.now() - readStarted;
     // An earlier write arrived, and only its answer was lost.
     if (current?.spec?.holderIdentity === identity) break;
     const renewTime = current?.spec?.renewTime ?? "";
     if (renewTime !== watched.renewTime) Object.assign(watched, { renewTime, since: performance.now() });
     if (current === null || isFree(current, performance.now() - watched.since)) {
       if (await options.retried(() => tryWrite(api, current, identity))) break;
-    } else if (!told) {
-      told = true;
+    } else if (!reported) {
+      reported = true;
       options.progress(
-        `waiting: ${current.spec?.holderIdentity ?? "another run"} is at work on this cluster`,
+        `waiting: ${current.spec?.holderIdentity ?? "another run"} is working on this cluster`,
       );
     }
     await options.wait(1_000);
@@ -70,9 +68,9 @@ export async function acquireLease(api: Api, options: AcquireOptions): Promise<H
   const timer = setInterval(() => {
     void renew(api, identity).then(
       (mine) => {
-        if (!mine) options.lost("another run took the lock of this cluster");
+        if (!mine) options.lost("another run took the lock on this cluster");
       },
-      // The API can be away for minutes while a control plane restarts. The next renewal shows whether the lease was kept.
+      // The API can be down for minutes while a control plane restarts. The next renewal shows whether the lease was kept.
       () => undefined,
     );
   }, RENEW_MS);
@@ -91,14 +89,14 @@ export async function acquireLease(api: Api, options: AcquireOptions): Promise<H
   };
 }
 
-/** @param unchangedMs  how long its renewal was seen to stay the same */
+/** @param unchangedMs  how long `renewTime` has been observed without a change */
 function isFree(lease: Lease, unchangedMs: number): boolean {
   const holder = lease.spec?.holderIdentity ?? "";
   if (holder === "") return true;
   const duration = (lease.spec?.leaseDurationSeconds ?? DURATION_SECONDS) * 1_000;
   if (unchangedMs > duration) return true;
   const renewed = lease.spec?.renewTime === undefined ? 0 : new Date(lease.spec.renewTime).getTime();
-  if (Date.now() > renewed + duration * OLD_BY_ANY_CLOCK) return true;
+  if (Date.now() > renewed + duration * STALE_DURATIONS) return true;
   const [host, pid] = holder.split("/");
   return host === hostname() && !lives(Number(pid));
 }
@@ -123,7 +121,7 @@ async function tryWrite(api: Api, current: Lease | null, identity: string): Prom
         },
       });
     } else {
-      // Carries the resourceVersion that was read: only one of several takers wins.
+      // The body carries the resourceVersion that was read, so only one contender wins.
       await api.request(`${PATH}/${NAME}`, { method: "PUT", body: { ...current, spec } });
     }
     return true;
@@ -148,5 +146,5 @@ async function put(api: Api, lease: Lease): Promise<void> {
   }
 }
 
-/** MicroTime: RFC 3339 with exactly six digits of a second. */
+/** MicroTime: RFC 3339 with exactly six fractional digits. */
 const microTime = (): string => new Date().toISOString().replace("Z", "000Z");

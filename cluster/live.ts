@@ -1,11 +1,11 @@
-/** A collection kept true by list and watch, as informers do: relisted when a watch ends in error, for as long as needed. */
+/** Keeps a collection up to date with list and watch, like an informer. Lists again whenever a watch fails. */
 import { ApiError, UnreachableError, type Api } from "./api.ts";
 
 interface Metadata {
   readonly metadata?: { readonly uid?: string };
 }
 
-/** One item was added (`before` undefined), changed, or deleted (`after` undefined); `all`: look at everything again. */
+/** One item was added (`before` undefined), changed, or deleted (`after` undefined); `all` follows a new list. */
 export type Change<Facts> = { readonly before: Facts | undefined; readonly after: Facts | undefined } | "all";
 
 export class LiveCollection<Facts> {
@@ -13,7 +13,7 @@ export class LiveCollection<Facts> {
   readonly items = new Map<string, Facts>();
   readonly #listeners = new Set<(change: Change<Facts>) => void>();
 
-  /** Resolves when the first list is in. Goes on until `signal` fires. */
+  /** Resolves after the first list, and keeps watching until `signal` fires. */
   static async start<Wire extends Metadata, Facts>(
     api: Api,
     path: string,
@@ -38,7 +38,7 @@ export class LiveCollection<Facts> {
     const { items, resourceVersion } = await api.list<Wire>(path);
     this.items.clear();
     for (const item of items) this.items.set(item.metadata?.uid ?? "", toFacts(item));
-    this.#tell("all");
+    this.#notify("all");
     return resourceVersion;
   }
 
@@ -64,11 +64,11 @@ export class LiveCollection<Facts> {
           if (after === undefined) this.items.delete(uid);
           else this.items.set(uid, after);
           version = event.object.metadata?.resourceVersion ?? version;
-          this.#tell({ before, after });
+          this.#notify({ before, after });
         }
       } catch (error) {
         if (ended()) return;
-        // 410 Gone: the version is too old. Everything else: the API is away, or the connection broke. Start from a list.
+        // 410 Gone means that the version is too old. Any other error is an outage or a broken connection, so pause first.
         if (!(error instanceof ApiError) || error.status !== 410) await sleep(1_000);
         version = await this.#relist(api, path, toFacts).catch((again: unknown) => {
           if (again instanceof UnreachableError || again instanceof ApiError) return version;
@@ -78,7 +78,7 @@ export class LiveCollection<Facts> {
     }
   }
 
-  #tell(change: Change<Facts>): void {
+  #notify(change: Change<Facts>): void {
     for (const listener of this.#listeners) listener(change);
   }
 }

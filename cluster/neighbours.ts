@@ -1,4 +1,4 @@
-/** What pods demand of the pods beside them, read from their specs. */
+/** Reads pod affinity, anti-affinity and topology spread constraints. */
 import type {
   V1LabelSelector,
   V1Pod,
@@ -30,7 +30,7 @@ export function neighbourFacts({
   };
 }
 
-/** A selector of namespaces is taken for all of them: their labels are not read. */
+/** A namespace selector is treated as matching all namespaces, because their labels are not read here. */
 function podTerm(term: V1PodAffinityTerm, namespace: string): PodTerm {
   const { labelSelector, namespaces = [], namespaceSelector, topologyKey } = term;
   return {
@@ -40,7 +40,7 @@ function podTerm(term: V1PodAffinityTerm, namespace: string): PodTerm {
   };
 }
 
-/** `matchLabelKeys` asks for pods with the same values as the pod itself, such as those of its own ReplicaSet. */
+/** `matchLabelKeys` selects pods that share this pod's values, such as the pods of its ReplicaSet. */
 function spreadConstraint(
   one: V1TopologySpreadConstraint,
   labels: Readonly<Record<string, string>>,
@@ -61,7 +61,7 @@ function spreadConstraint(
   };
 }
 
-/** Absent, and null, stay null: such a selector selects nothing. */
+/** Returns null for a missing selector, which selects nothing. */
 export function selectorFacts(selector: V1LabelSelector | null | undefined): LabelSelector | null {
   if (selector === undefined || selector === null) return null;
   return {

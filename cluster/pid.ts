@@ -1,4 +1,4 @@
-/** Whether a process of this machine lives; one that belongs to another user counts, a signal to it is only forbidden. */
+/** Whether a local process exists. EPERM means that it does, and belongs to another user. */
 export function lives(pid: number): boolean {
   try {
     process.kill(pid, 0);

@@ -1,4 +1,4 @@
-/** Runs a program: no shell, its output to people line by line, its whole process group ended when time or signal says so. */
+/** Runs a program without a shell and streams its output. Kills its whole process group on timeout or abort. */
 import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import { throwIfStopped } from "./interrupt.ts";
@@ -6,9 +6,9 @@ import { throwIfStopped } from "./interrupt.ts";
 export interface ProcessOptions {
   readonly signal: AbortSignal;
   readonly timeoutSeconds: number;
-  /** From SIGTERM to SIGKILL; default 5. */
+  /** The time between SIGTERM and SIGKILL. Default: 5. */
   readonly graceSeconds?: number;
-  /** Each line of standard output and standard error, as it comes. */
+  /** Called with each line of standard output and standard error as it arrives. */
   readonly line?: (text: string) => void;
   /** Added to the environment; undefined removes a variable. */
   readonly env?: Readonly<Record<string, string | undefined>>;
@@ -22,45 +22,45 @@ export interface ProcessResult {
   readonly stderr: string;
 }
 
-/** The program could not be started, or did not end in time. */
+/** The program could not be started, or timed out. */
 export class ProcessError extends Error {
   override readonly name = "ProcessError";
 }
 
 const GRACE_SECONDS = 5;
 
-/** @returns also for an exit status that is not 0; throws ProcessError or Interrupted */
+/** A non-zero exit status is returned, not thrown. Throws ProcessError or Interrupted. */
 export async function runProcess(argv: readonly string[], options: ProcessOptions): Promise<ProcessResult> {
   const [program, ...args] = argv;
-  if (program === undefined) throw new ProcessError("an empty command");
+  if (program === undefined) throw new ProcessError("the command is empty");
   throwIfStopped(options.signal);
   const child = spawn(program, args, {
     detached: true,
     stdio: ["pipe", "pipe", "pipe"],
     env: { ...process.env, ...options.env },
   });
-  // Whoever ends without reading it says why by other means.
+  // A program that exits without reading its input reports the reason through its status and output.
   child.stdin.on("error", () => undefined).end(options.input ?? "");
-  const end = (signal: NodeJS.Signals): void => {
+  const killGroup = (signal: NodeJS.Signals): void => {
     if (child.pid === undefined) return;
     try {
       process.kill(-child.pid, signal);
     } catch {
-      // It has ended by itself.
+      // The process group has already exited.
     }
   };
   const stop = (): void => {
-    end("SIGTERM");
+    killGroup("SIGTERM");
     setTimeout(
       () => {
-        end("SIGKILL");
+        killGroup("SIGKILL");
       },
       (options.graceSeconds ?? GRACE_SECONDS) * 1_000,
     ).unref();
   };
-  const state = { late: false };
+  const state = { timedOut: false };
   const timer = setTimeout(() => {
-    state.late = true;
+    state.timedOut = true;
     stop();
   }, options.timeoutSeconds * 1_000);
   options.signal.addEventListener("abort", stop, { once: true });
@@ -83,7 +83,7 @@ export async function runProcess(argv: readonly string[], options: ProcessOption
     });
     const [code, stdout, stderr] = await Promise.all([ended, collect(child.stdout), collect(child.stderr)]);
     throwIfStopped(options.signal);
-    if (state.late)
+    if (state.timedOut)
       throw new ProcessError(`'${argv.join(" ")}' did not end within ${options.timeoutSeconds} s`);
     return { code, stdout, stderr };
   } finally {

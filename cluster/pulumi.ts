@@ -1,9 +1,9 @@
-/** The `pulumi` on PATH, as far as commands for people need it: never asks, changes nothing but the one stack and its config. */
+/** Runs the `pulumi` CLI non-interactively. It changes only the state and config of one stack. */
 import { runProcess, type ProcessResult } from "./process.ts";
 
 /** The stack to work on. */
 export interface StackChoice {
-  /** Default: the one that is selected. */
+  /** Default: the selected stack. */
   readonly stack?: string | undefined;
   /** Default: `Pulumi.STACK.yaml`. */
   readonly configFile?: string | undefined;
@@ -11,31 +11,31 @@ export interface StackChoice {
   readonly program?: string | undefined;
 }
 
-/** What a recovery does with a stack. */
+/** The stack operations that recovery needs. */
 export interface StackEngine {
   /** The state as `pulumi stack export` writes it. */
   exported(): Promise<string>;
-  /** `namespace:key` to JSON-like text, as the program gets it, and the keys of what is encrypted. */
+  /** The raw values by `namespace:key`, as the program receives them, and the keys of encrypted values. */
   config(): Promise<{
     readonly values: Readonly<Record<string, string>>;
     readonly secrets: readonly string[];
   }>;
-  /** Takes what exists into the state: an update of the stack, which reads each thing and changes none. */
+  /** Imports existing resources into the state. This stack update reads them and changes none. */
   take(importFile: string): Promise<void>;
-  /** Replaces the state. The engine drops every pending operation on the way. */
+  /** Replaces the state. The engine drops every pending operation as it does so. */
   replace(stateFile: string): Promise<void>;
-  /** Reads these anew from where they are, and notes what is found. Changes none. @param urns  at least one */
+  /** Refreshes the state of these resources without changing them. @param urns  at least one */
   refresh(urns: readonly string[]): Promise<void>;
 }
 
-/** pulumi said no; the message has all that it said. */
+/** `pulumi` failed. The message includes its output, unless that was already streamed. */
 export class PulumiError extends Error {
   override readonly name = "PulumiError";
 }
 
-const LOOK_SECONDS = 60;
+const READ_SECONDS = 60;
 const IMPORT_SECONDS = 900;
-/** Longer than a read under way: an engine that is cut short leaves operations pending, which is what is being mended. */
+/** Long enough for a read to finish, because killing the engine would leave more operations pending. */
 const GRACE_SECONDS = 60;
 
 interface ConfigEntry {
@@ -75,17 +75,17 @@ export class PulumiCli implements StackEngine {
     };
   }
 
-  /** Writes texts into the stack's config file: path (as `pulumi config set --path` takes it) to value. */
+  /** Writes strings to the stack's config file. The keys are paths for `pulumi config set --path`. */
   async configure(values: ReadonlyMap<string, string>): Promise<void> {
     const pairs = [...values].flatMap(([at, value]) => ["--plaintext", `${at}=${value}`]);
     await this.#run(["config", "set-all", "--path", ...pairs, ...this.#stack, ...this.#configFile]);
   }
 
   async take(importFile: string): Promise<void> {
-    const how = ["--yes", "--skip-preview", "--protect=false", "--generate-code=false"];
-    await this.#run(["import", "--file", importFile, ...how, ...this.#stack, ...this.#configFile], {
+    const flags = ["--yes", "--skip-preview", "--protect=false", "--generate-code=false"];
+    await this.#run(["import", "--file", importFile, ...flags, ...this.#stack, ...this.#configFile], {
       seconds: IMPORT_SECONDS,
-      told: true,
+      streamed: true,
     });
   }
 
@@ -97,20 +97,23 @@ export class PulumiCli implements StackEngine {
     const targets = urns.flatMap((urn) => ["--target", urn]);
     await this.#run(["refresh", "--yes", "--skip-preview", ...targets, ...this.#stack, ...this.#configFile], {
       seconds: IMPORT_SECONDS,
-      told: true,
+      streamed: true,
     });
   }
 
-  async #run(args: readonly string[], { seconds = LOOK_SECONDS, told = false } = {}): Promise<ProcessResult> {
+  async #run(
+    args: readonly string[],
+    { seconds = READ_SECONDS, streamed = false } = {},
+  ): Promise<ProcessResult> {
     const result = await runProcess([this.#program, ...args, "--non-interactive", "--color", "never"], {
       signal: this.#signal,
       timeoutSeconds: seconds,
       graceSeconds: GRACE_SECONDS,
       env: { PULUMI_SKIP_UPDATE_CHECK: "true" },
-      ...(told ? { line: this.#progress } : {}),
+      ...(streamed ? { line: this.#progress } : {}),
     });
     if (result.code === 0) return result;
-    const said = told ? "" : `:\n${result.stdout}\n${result.stderr}`;
-    throw new PulumiError(`pulumi ${args.join(" ")} failed (exit status ${result.code})${said}`);
+    const output = streamed ? "" : `:\n${result.stdout}\n${result.stderr}`;
+    throw new PulumiError(`pulumi ${args.join(" ")} failed (exit status ${result.code})${output}`);
   }
 }

@@ -1,9 +1,18 @@
-/** Reads the record of the stage last begun. */
+/** Reads the cluster's record of the last stage that was started. */
 import { RECORD, StageRecord } from "../analysis/documents/record.ts";
+import { defineRule } from "../analysis/finding.ts";
 import type { Api } from "./api.ts";
 import { ConnectError } from "./connect.ts";
 
-/** Null where nothing was begun. Throws ConnectError when the ConfigMap is there and is no record: somebody changed it by hand. */
+const RECORD_UNREADABLE = defineRule({
+  code: "RECORD-UNREADABLE",
+  severity: "refuse",
+  rule: "the record ConfigMap holds the last stage that was started, and only this program may write it",
+  repair:
+    "restore its content from resource record-configmap in `pulumi stack export`; if no plan is in progress on this cluster, delete it",
+});
+
+/** Returns null if no stage was started. Throws ConnectError if the ConfigMap is malformed, which means a manual edit. */
 export async function readRecord(api: Api): Promise<StageRecord | null> {
   const found = await api.find<{ data?: Record<string, string> }>(
     `/api/v1/namespaces/${RECORD.namespace}/configmaps/${RECORD.name}`,
@@ -13,16 +22,12 @@ export async function readRecord(api: Api): Promise<StageRecord | null> {
   try {
     return StageRecord.parse(JSON.parse(text ?? "null"));
   } catch {
-    throw new ConnectError({
-      code: "RECORD-UNREADABLE",
-      severity: "refuse",
-      subject: "cluster-migration:cluster",
-      message:
-        `ConfigMap ${RECORD.namespace}/${RECORD.name} is no record of a stage: ` +
-        (text === undefined ? `it has no key '${RECORD.key}'` : text.slice(0, 120)),
-      rule: "it says which stage was begun last; nothing but this program writes it",
-      repair:
-        "bring back what was in it (`pulumi stack export` has it, resource record-configmap); if this cluster is in no plan, delete it",
-    });
+    const detail = text === undefined ? `it has no key '${RECORD.key}'` : text.slice(0, 120);
+    throw new ConnectError(
+      RECORD_UNREADABLE(
+        "cluster-migration:cluster",
+        `ConfigMap ${RECORD.namespace}/${RECORD.name} is not a valid stage record: ${detail}`,
+      ),
+    );
   }
 }

@@ -1,4 +1,4 @@
-/** What the scheduler looks at, read from nodes and pods. */
+/** Reads the scheduler's inputs from nodes and pods. */
 import type {
   V1Container,
   V1Node,
@@ -18,14 +18,17 @@ import { milliValue, wholeValue } from "./quantity.ts";
 
 type Quantities = Readonly<Record<string, string>>;
 
-/** Undefined while the kubelet has not told it. */
+/** Undefined until the kubelet has reported it. */
 export function allocatableFacts(node: V1Node): (Resources & { readonly pods: number }) | undefined {
   const allocatable: Quantities | undefined = node.status?.allocatable;
   if (allocatable === undefined) return undefined;
   return { ...resourcesOf(allocatable), pods: wholeValue(allocatable["pods"] ?? "0") };
 }
 
-/** Extended resources alone have a domain in their name (Kubernetes, extended resources). Undefined: none of them. */
+/**
+ * Sums extended resources, the only ones with a domain in their name (Kubernetes docs, "Extended resources"). Undefined if
+ * there are none.
+ */
 function devicesIn(all: readonly Quantities[]): Readonly<Record<string, number>> | undefined {
   const devices: Record<string, number> = {};
   for (const [name, quantity] of all.flatMap((one) => Object.entries(one)))
@@ -33,22 +36,21 @@ function devicesIn(all: readonly Quantities[]): Readonly<Record<string, number>>
   return Object.keys(devices).length === 0 ? undefined : devices;
 }
 
-/** To be spread into the facts of a node. */
 export function nodeDevices({ status }: V1Node): Pick<NodeFacts, "devices"> {
   const devices = devicesIn([status?.allocatable ?? {}]);
   return devices === undefined ? {} : { devices };
 }
 
-/** Of its containers; init containers use the same ones before. */
+/** Skips init containers, which use the same devices earlier. */
 function podDevices({ spec }: V1Pod): Pick<PodFacts, "devices"> {
   const devices = devicesIn((spec?.containers ?? []).map(({ resources }) => resources?.requests ?? {}));
   return devices === undefined ? {} : { devices };
 }
 
 /**
- * What a pod asks for, as `PodRequests` of k8s.io/component-helpers/resource counts it: what runs side by side is
- * added up (containers and sidecars), what runs one after the other (init containers, each beside the sidecars started
- * before it) counts by its largest; then the pod's own requests in the place of both, and the runtime's overhead.
+ * A pod's effective requests, following `PodRequests` in k8s.io/component-helpers/resource. They are the larger of the sum
+ * of containers and sidecars, and the largest init container plus the sidecars started before it. Pod-level requests
+ * override that result, and the runtime's overhead is added.
  */
 export function podRequests({ spec }: V1Pod): Resources {
   let running = sum((spec?.containers ?? []).map(requestsOf));
@@ -59,16 +61,16 @@ export function podRequests({ spec }: V1Pod): Resources {
     if (container.restartPolicy === "Always") {
       sidecars = sum([sidecars, own]);
       running = sum([running, own]);
-      starting = most(starting, sidecars);
-    } else starting = most(starting, sum([sidecars, own]));
+      starting = max(starting, sidecars);
+    } else starting = max(starting, sum([sidecars, own]));
   }
-  const counted = most(running, starting);
+  const ofContainers = max(running, starting);
   const ofPod: Quantities = spec?.resources?.requests ?? {};
-  const asked = {
-    cpuMillis: ofPod["cpu"] === undefined ? counted.cpuMillis : milliValue(ofPod["cpu"]),
-    memoryBytes: ofPod["memory"] === undefined ? counted.memoryBytes : wholeValue(ofPod["memory"]),
+  const requested = {
+    cpuMillis: ofPod["cpu"] === undefined ? ofContainers.cpuMillis : milliValue(ofPod["cpu"]),
+    memoryBytes: ofPod["memory"] === undefined ? ofContainers.memoryBytes : wholeValue(ofPod["memory"]),
   };
-  return sum([asked, resourcesOf(spec?.overhead ?? {})]);
+  return sum([requested, resourcesOf(spec?.overhead ?? {})]);
 }
 
 export function placementFacts(
@@ -77,7 +79,7 @@ export function placementFacts(
   const { spec } = pod;
   const required = spec?.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
   const volumes = spec?.volumes ?? [];
-  // The claim of a generic ephemeral volume has the name of the pod and that of the volume, and the pod as its owner.
+  // A generic ephemeral volume's claim is named after the pod and the volume, and is owned by the pod.
   const own = volumes
     .filter(({ ephemeral }) => ephemeral !== undefined)
     .map(({ name }) => `${pod.metadata?.name ?? ""}-${name}`);
@@ -92,7 +94,7 @@ export function placementFacts(
   };
 }
 
-/** On the network of the machine a port is the machine's own; the API server writes that down, a manifest may not. */
+/** With `hostNetwork`, every container port is a host port. The API server fills that in, but a manifest may omit it. */
 function hostPorts({ spec }: V1Pod): HostPort[] {
   const sidecars = (spec?.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === "Always");
   return [...(spec?.containers ?? []), ...sidecars].flatMap(({ ports = [] }) =>
@@ -133,7 +135,7 @@ const sum = (all: readonly Resources[]): Resources =>
     NOTHING,
   );
 
-const most = (a: Resources, b: Resources): Resources => ({
+const max = (a: Resources, b: Resources): Resources => ({
   cpuMillis: Math.max(a.cpuMillis, b.cpuMillis),
   memoryBytes: Math.max(a.memoryBytes, b.memoryBytes),
 });

@@ -1,12 +1,12 @@
-/** Names in the certificate that an API server serves, read from the connection itself. */
+/** Reads the subject alternative names of an API server's certificate from a TLS handshake. */
 import { connect } from "node:tls";
 
 const TIMEOUT_MS = 10_000;
 
 /**
- * Nothing is sent, and whoever answers is not trusted: what is read is only told.
- * @param name  asked for; a server may have several certificates
- * @returns null where nothing answers
+ * The certificate is not verified, because no request is sent and the names are only reported.
+ * @param name  the SNI name, because a server may have several certificates
+ * @returns null if nothing answers
  */
 export async function servedNames(
   address: string,

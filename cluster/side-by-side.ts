@@ -1,4 +1,4 @@
-/** Works on items side by side, never more at once than the limit; results in the order of the items. The first error ends it. */
+/** Maps items with limited concurrency and keeps their order. No new work starts after the first error. */
 export async function sideBySide<Item, Result>(
   items: readonly Item[],
   atOnce: number,

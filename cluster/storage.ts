@@ -1,4 +1,4 @@
-/** Claims, volumes and attachments, and how many of these a node takes. */
+/** Reads claims, volumes, attachments and each node's attachment limits. */
 import type {
   V1CSINode,
   V1ObjectReference,
@@ -35,7 +35,7 @@ export function volumeFacts(volume: V1PersistentVolume): VolumeFacts {
   return {
     name: volume.metadata?.name ?? "",
     phase: volume.status?.phase ?? "",
-    // What the API server fills in for a volume that no StorageClass has made (core/v1, PersistentVolumeSpec).
+    // The API server's default for a manually created volume (core/v1, PersistentVolumeSpec).
     reclaimPolicy: spec?.persistentVolumeReclaimPolicy ?? "Retain",
     driver: spec === undefined ? null : driverOf(spec),
     nodeAffinity: affinityOf(volume),
@@ -60,17 +60,17 @@ export const attachmentFacts = (attachment: V1VolumeAttachment): AttachmentFacts
 
 /** A CSINode has the name of its node. */
 export const volumeLimitFacts = ({ metadata, spec }: V1CSINode): VolumeLimitFacts[] =>
-  // Null before the first driver has come: the type does not say so.
+  // Despite its type, `drivers` is null until the first driver registers.
   ((spec.drivers as typeof spec.drivers | null) ?? []).flatMap(({ name, allocatable }) =>
     allocatable?.count === undefined
       ? []
       : [{ node: metadata?.name ?? "", driver: name, count: allocatable.count }],
   );
 
-/** Where a volume is bound to a zone by nothing but its label, as in-tree volumes of old clusters are. */
+/** In-tree volumes of old clusters are bound to a zone only by these labels. */
 const ZONE_LABELS = ["topology.kubernetes.io/zone", "failure-domain.beta.kubernetes.io/zone"];
 
-/** A label may list several zones, `a__b`. The scheduler demands the label besides the affinity (its plugin VolumeZone). */
+/** A label may list several zones, as in `a__b`. The scheduler's VolumeZone plugin enforces it in addition to the affinity. */
 function affinityOf(volume: V1PersistentVolume): NodeTerm[] | null {
   const required = volume.spec?.nodeAffinity?.required;
   const labelled = ZONE_LABELS.flatMap((key) => {

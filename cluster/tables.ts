@@ -1,6 +1,4 @@
-/**
- * Listings as kubectl prints them: the API server itself prints the cells (`as=Table`), so columns and wording are its own.
- */
+/** Formats listings as kubectl does. The API server supplies the columns and cells (`as=Table`). */
 import type { Api } from "./api.ts";
 
 interface Table {
@@ -11,8 +9,8 @@ interface Table {
 const ACCEPT = "application/json;as=Table;g=meta.k8s.io;v=v1";
 
 /**
- * @param wide also the columns that `kubectl get -o wide` adds
- * @returns lines without a line end; the first is the header
+ * @param wide include the columns that `kubectl get -o wide` adds
+ * @returns lines without newlines; the first is the header
  */
 export async function printTable(api: Api, path: string, wide: boolean): Promise<string[]> {
   const table = await api.get<Table>(path, { accept: ACCEPT });

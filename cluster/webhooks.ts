@@ -1,4 +1,4 @@
-/** Admission webhooks, as far as they are asked about pods. */
+/** Reads which admission webhooks intercept pod creation and eviction. */
 import type {
   V1LabelSelector,
   V1MutatingWebhookConfiguration,
@@ -18,28 +18,28 @@ export const webhookFacts = ({ webhooks = [] }: WebhookConfiguration): WebhookFa
       name,
       mustAnswer: failurePolicy !== "Ignore",
       service: service === undefined ? null : { namespace: service.namespace, name: service.name },
-      evictions: rules.some((rule) => asks(rule, "pods/eviction")),
-      pods: rules.some((rule) => asks(rule, "pods")),
+      evictions: rules.some((rule) => intercepts(rule, "pods/eviction")),
+      pods: rules.some((rule) => intercepts(rule, "pods")),
       conditional: matchConditions.length > 0,
-      namespaceSelector: all(webhook.namespaceSelector),
-      objectSelector: all(webhook.objectSelector),
+      namespaceSelector: selectorOrAll(webhook.namespaceSelector),
+      objectSelector: selectorOrAll(webhook.objectSelector),
     };
   });
 
-const asks = (
+const intercepts = (
   { apiGroups = [], operations = [], resources = [], scope = "*" }: V1RuleWithOperations,
   resource: "pods" | "pods/eviction",
 ): boolean => {
-  const wide = resource === "pods" ? ["*", "*/*"] : ["*/*", "pods/*", "*/eviction"];
+  const wildcards = resource === "pods" ? ["*", "*/*"] : ["*/*", "pods/*", "*/eviction"];
   return (
-    // Pods are in a namespace.
+    // Pods are namespaced.
     scope !== "Cluster" &&
     apiGroups.some((group) => group === "" || group === "*") &&
     operations.some((operation) => operation === "CREATE" || operation === "*") &&
-    resources.some((one) => one === resource || wide.includes(one))
+    resources.some((one) => one === resource || wildcards.includes(one))
   );
 };
 
-/** None given selects everything here. */
-const all = (selector: V1LabelSelector | undefined): LabelSelector =>
+/** In a webhook, a missing selector matches everything. */
+const selectorOrAll = (selector: V1LabelSelector | undefined): LabelSelector =>
   selectorFacts(selector) ?? { matchLabels: {}, matchExpressions: [] };

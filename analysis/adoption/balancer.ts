@@ -1,5 +1,30 @@
-/** Compares an existing load balancer with the config, from which its successor is created. */
-import { refuse, warn, type Finding } from "../finding.ts";
+/** Compares the old load balancer with the config, from which the new one is created. */
+import { defineRule, type Finding, type Severity } from "../finding.ts";
+
+const BALANCER_DIFFERS = defineRule({
+  code: "BALANCER-DIFFERS",
+  severity: "refuse",
+  rule: "the new load balancer is created from the config alone, so the config must state the settings that clients rely on",
+  repair: "set the key to the old load balancer's value",
+});
+const BALANCER_LISTENER = defineRule({
+  code: "BALANCER-LISTENER",
+  severity: "refuse",
+  rule: "the new load balancer has a single TCP listener",
+  repair: "change the old listener to TCP first, and let the targets terminate TLS",
+});
+const BALANCER_ZONAL = defineRule({
+  code: "BALANCER-ZONAL",
+  severity: "warn",
+  rule: "without cross-zone balancing, when a zone's only API server moves, clients that have cached that zone's address get no answer until they resolve the name again",
+  repair: "accept that, or turn on cross-zone balancing",
+});
+const BALANCER_PROTECTED = defineRule({
+  code: "BALANCER-PROTECTED",
+  severity: "refuse",
+  rule: "the program never removes deletion protection that someone else set on a load balancer",
+  repair: "turn off deletion protection before the stage that deletes the load balancer",
+});
 
 export interface ExistingBalancer {
   readonly arn: string;
@@ -25,113 +50,91 @@ const DEFAULT_IDLE_SECONDS = 350;
 /** @param path  the path of `config` in the stack's config */
 export function successorFindings(old: ExistingBalancer, config: BalancerConfig, path: string): Finding[] {
   const { name, attributes } = old;
-  const differs = (
-    key: keyof BalancerConfig,
-    value: number | boolean,
-    rule: string,
-    level = refuse,
-  ): Finding =>
-    level(
-      "BALANCER-DIFFERS",
-      `${path}.${key}`,
-      `is ${config[key] ?? "not set"}, but load balancer ${name} has ${value}`,
-      rule,
-      `set it to ${value} to keep today's behaviour`,
-    );
-  const findings = listenerFindings(old);
+  const differences: {
+    key: keyof BalancerConfig;
+    value: number | boolean;
+    risk: string;
+    severity?: Severity;
+  }[] = [];
   const idle = Number(attributes["tcp.idle_timeout.seconds"]);
   if (config.idleTimeoutSeconds === undefined && idle > DEFAULT_IDLE_SECONDS)
-    findings.push(
-      differs(
-        "idleTimeoutSeconds",
-        idle,
-        `a new listener drops connections that are idle for ${DEFAULT_IDLE_SECONDS} s`,
-      ),
-    );
+    differences.push({
+      key: "idleTimeoutSeconds",
+      value: idle,
+      risk: `a new listener drops connections that are idle for ${DEFAULT_IDLE_SECONDS} s`,
+    });
   const zonal = attributes["load_balancing.cross_zone.enabled"] === "false";
-  if (config.proxyProtocol === undefined) return [...findings, ...(zonal ? [zonalApi(old)] : [])];
-  if (!config.proxyProtocol && attributes["proxy_protocol_v2.enabled"] === "true")
-    findings.push(
-      differs(
-        "proxyProtocol",
-        true,
-        "an ingress that expects PROXY headers rejects connections without them",
+  const isIngress = config.proxyProtocol !== undefined;
+  if (config.proxyProtocol === false && attributes["proxy_protocol_v2.enabled"] === "true")
+    differences.push({
+      key: "proxyProtocol",
+      value: true,
+      risk: "an ingress that expects PROXY headers rejects connections without them",
+    });
+  if (
+    isIngress &&
+    config.preserveClientIp === undefined &&
+    attributes["preserve_client_ip.enabled"] === "false"
+  )
+    differences.push({
+      key: "preserveClientIp",
+      value: false,
+      risk: "a new target group preserves client addresses, which the workers' security group may not allow",
+    });
+  if (isIngress && zonal && config.crossZone === undefined && config.preserveClientIp !== false)
+    differences.push({
+      key: "crossZone",
+      value: false,
+      risk: "a new load balancer forwards across zones, so two connections of one client can collide on a target and be reset",
+      severity: "warn",
+    });
+  return [
+    ...listenerFindings(old),
+    ...differences.map(({ key, value, risk, severity }) =>
+      BALANCER_DIFFERS(
+        `${path}.${key}`,
+        `is ${config[key] ?? "not set"}, but load balancer ${name} has ${value}; ${risk}`,
+        { severity, repair: `set it to ${value} to keep today's behaviour` },
       ),
-    );
-  if (config.preserveClientIp === undefined && attributes["preserve_client_ip.enabled"] === "false")
+    ),
+    ...(zonal && !isIngress
+      ? [
+          BALANCER_ZONAL(`load balancer ${name}`, "does not forward across zones", {
+            repair: `accept that, or run: ${modify(old.arn, "load_balancing.cross_zone.enabled", true)}`,
+          }),
+        ]
+      : []),
+  ];
+}
+
+function listenerFindings({ name, protocol = "TCP", otherPorts }: ExistingBalancer): Finding[] {
+  const subject = `load balancer ${name}`;
+  const findings = protocol === "TCP" ? [] : [BALANCER_LISTENER(subject, `has a ${protocol} listener`)];
+  if (otherPorts.length > 0)
     findings.push(
-      differs(
-        "preserveClientIp",
-        false,
-        "a new target group preserves client addresses, which the workers' security group may not admit",
-      ),
-    );
-  if (zonal && config.crossZone === undefined && config.preserveClientIp !== false)
-    findings.push(
-      differs(
-        "crossZone",
-        false,
-        "a new load balancer forwards across zones, so two connections of one client can collide on a target and be reset",
-        warn,
-      ),
+      BALANCER_LISTENER(subject, `also listens on ${otherPorts.join(", ")}`, {
+        severity: "warn",
+        repair: "add these listeners to each new load balancer before the DNS names point to it",
+      }),
     );
   return findings;
 }
 
-function listenerFindings({ name, protocol = "TCP", otherPorts }: ExistingBalancer): Finding[] {
-  const finding = (level: typeof refuse, message: string, repair: string): Finding =>
-    level(
-      "BALANCER-LISTENER",
-      `load balancer ${name}`,
-      message,
-      "its successor has one listener, for TCP",
-      repair,
-    );
-  return [
-    ...(protocol === "TCP"
-      ? []
-      : [
-          finding(
-            refuse,
-            `has a ${protocol} listener`,
-            "change it to TCP first, and let the targets terminate TLS",
-          ),
-        ]),
-    ...(otherPorts.length === 0
-      ? []
-      : [
-          finding(
-            warn,
-            `also listens on ${otherPorts.join(", ")}`,
-            "add these listeners to each new load balancer before the names move to it",
-          ),
-        ]),
-  ];
-}
-
-const zonalApi = ({ name, arn }: ExistingBalancer): Finding =>
-  warn(
-    "BALANCER-ZONAL",
-    `load balancer ${name}`,
-    "does not forward across zones",
-    "when a zone's only API server moves, clients that have cached that zone's address get no answer until they resolve the name again",
-    `accept that, or run: ${modify(arn, "load_balancing.cross_zone.enabled", true)}`,
-  );
-
 /** The engine deletes last, so AWS would refuse only after the stage has done everything else. */
 export function protectionFindings(
   { name, arn, attributes }: ExistingBalancer,
-  stage: string,
   deletedAt: string,
+  severity: Severity,
 ): Finding[] {
   if (attributes["deletion_protection.enabled"] !== "true") return [];
   return [
-    (stage === deletedAt ? refuse : warn)(
-      "BALANCER-PROTECTED",
+    BALANCER_PROTECTED(
       `load balancer ${name}`,
-      "has deletion protection",
-      `stage '${deletedAt}' deletes it, and the program never removes a protection that someone else set`,
-      `before '${deletedAt}', run: ${modify(arn, "deletion_protection.enabled", false)}`,
+      `has deletion protection, but stage '${deletedAt}' deletes it`,
+      {
+        severity,
+        repair: `before '${deletedAt}', run: ${modify(arn, "deletion_protection.enabled", false)}`,
+      },
     ),
   ];
 }

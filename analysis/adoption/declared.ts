@@ -1,6 +1,6 @@
 /**
- * What a stage declares in AWS, as data: by it what exists is found. An id that only AWS knows is written as a reference to the
- * resource that has it.
+ * A stage's declared AWS resources as data, used to search for existing ones. An id that only AWS knows is written as a
+ * reference to its resource.
  */
 import { z } from "zod";
 
@@ -13,19 +13,19 @@ export const DeclaredResource = z.strictObject({
 });
 export type DeclaredResource = z.output<typeof DeclaredResource>;
 
-/** What a resource has only when it is there, and others are given. */
+/** The outputs that other resources refer to. They are known only once a resource exists. */
 export const OUTPUTS = ["id", "arn", "dnsName"] as const;
 export type OutputName = (typeof OUTPUTS)[number];
 
 export interface Reference {
   readonly output: OutputName;
-  /** Pulumi name of the resource that has it. */
+  /** The Pulumi name of the referenced resource. */
   readonly name: string;
 }
 
 export const referenceTo = (output: OutputName, name: string): string => `\${${output} of ${name}}`;
 
-/** Null: plain text. */
+/** Returns null if the text is not a reference. */
 export function readReference(text: string): Reference | null {
   const [, output, name = ""] = /^\$\{(\w+) of (.+)\}$/.exec(text) ?? [];
   const known = OUTPUTS.find((one) => one === output);
@@ -34,7 +34,7 @@ export function readReference(text: string): Reference | null {
 
 type Inputs = DeclaredResource["inputs"];
 
-/** The inputs with another value for each reference; undefined takes it out. */
+/** Replaces each reference in the inputs with its value, or removes it if the value is undefined. */
 export function resolved(
   inputs: Inputs,
   valueOf: (reference: Reference) => string | undefined,

@@ -1,12 +1,12 @@
 /**
- * By what things that somebody else made are found. Their tags are their owner's: what has neither name nor key of its own is found
- * by what uses it.
+ * Search keys for resources that were created outside this program. Their tags are unknown, so a resource without a name or
+ * natural key is found through the resources that use it.
  */
 import { referenceTo, type DeclaredResource } from "./declared.ts";
 
 type Inputs = DeclaredResource["inputs"];
 
-/** The inputs of each resource without tags, and with what `cluster/aws/find/existing.ts` asks for. */
+/** Replaces each resource's tags with the inputs that `cluster/aws/find/existing.ts` searches by. */
 export const withKeys = (all: readonly DeclaredResource[]): DeclaredResource[] =>
   all.map((one) => {
     const { tags, ...inputs } = one.inputs;
@@ -16,7 +16,7 @@ export const withKeys = (all: readonly DeclaredResource[]): DeclaredResource[] =
 type Key = (one: DeclaredResource, all: readonly DeclaredResource[], tags: unknown) => Inputs;
 
 const KEYS: Readonly<Record<string, Key>> = {
-  // The one tag that the config demands.
+  // This is the only tag that the config requires.
   "aws:ec2/vpc:Vpc": (_one, _all, tags) => ({ name: (tags as Inputs | undefined)?.["Name"] }),
   "aws:ec2/eip:Eip": (one, all) => ({
     subnetId: subnetsOf(all, "aws:ec2/natGateway:NatGateway", "allocationId", one)[0],
@@ -26,7 +26,7 @@ const KEYS: Readonly<Record<string, Key>> = {
   }),
 };
 
-/** Subnets of the resources of this type that have `one` as this input. */
+/** The subnets of all resources of `type` whose `input` refers to `one`. */
 const subnetsOf = (
   all: readonly DeclaredResource[],
   type: string,

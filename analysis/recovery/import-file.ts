@@ -1,8 +1,8 @@
-/** The file by which `pulumi import` takes what was made into the state (pulumi.com, "Import file schema"). */
+/** Builds the input file of `pulumi import` (pulumi.com, "Import file schema"). */
 import type { Judged } from "./verdict.ts";
 
 export interface ImportFile {
-  /** Name to URN. URNs stand for themselves here: nothing else is sure to be unique. */
+  /** Maps names to URNs. Each URN is its own name, because nothing else is guaranteed to be unique. */
   readonly nameTable: Readonly<Record<string, string>>;
   readonly resources: readonly {
     readonly type: string;
@@ -14,15 +14,17 @@ export interface ImportFile {
   }[];
 }
 
-/** Of what is there; the engine puts each behind all that the state has, so after what it depends on. */
+/** Lists the resources found in AWS. The engine appends them to the state, so they follow their dependencies. */
 export function importFile(judged: readonly Judged[]): ImportFile {
-  const there = judged.flatMap(({ create, verdict }) =>
+  const existing = judged.flatMap(({ create, verdict }) =>
     verdict.kind === "there" ? [{ create, id: verdict.importId }] : [],
   );
-  const named = there.flatMap(({ create }) => [create.parent, create.provider]).filter((urn) => urn !== null);
+  const referenced = existing
+    .flatMap(({ create }) => [create.parent, create.provider])
+    .filter((urn) => urn !== null);
   return {
-    nameTable: Object.fromEntries(named.map((urn) => [urn, urn])),
-    resources: there.map(({ create: { type, urn, name, parent, provider }, id }) => ({
+    nameTable: Object.fromEntries(referenced.map((urn) => [urn, urn])),
+    resources: existing.map(({ create: { type, urn, name, parent, provider }, id }) => ({
       type,
       name: urn,
       logicalName: name,

@@ -1,15 +1,16 @@
-/** A stack's state as `pulumi stack export` writes it, as far as creates that were cut short need it. */
+/** Parses the parts of `pulumi stack export` that recovery needs. */
 import { z } from "zod";
+import { nameInUrn } from "../support/urn.ts";
 
 const Resource = z.object({
   urn: z.string(),
   type: z.string(),
-  /** False for components, which are in the state only. */
+  /** False for components, which exist only in the state. */
   custom: z.boolean().default(false),
   id: z.string().default(""),
-  /** Waits to be deleted: another with its URN has taken its place. */
+  /** The resource awaits deletion. Its replacement has the same URN. */
   delete: z.boolean().default(false),
-  /** Deleted, so that it could be made anew, which has not come to its end. */
+  /** The resource was deleted, and the creation of its replacement has not finished. */
   pendingReplacement: z.boolean().default(false),
   parent: z.string().nullable().default(null),
   /** `URN::ID`. */
@@ -19,7 +20,7 @@ const Resource = z.object({
 });
 
 export const Exported = z.object({
-  /** Null: the stack was never updated. */
+  /** Null if the stack was never updated. */
   deployment: z
     .object({
       resources: z.array(Resource).default([]),
@@ -33,11 +34,11 @@ export interface StateResource {
   readonly type: string;
   readonly id: string;
   readonly outputs?: Readonly<Record<string, unknown>> | undefined;
-  /** It is gone in AWS: the next `up` makes it anew. */
+  /** The resource was deleted in AWS, and the next `up` recreates it. */
   readonly pendingReplacement?: boolean;
 }
 
-/** A create that the engine began and never saw the end of: the thing may be there or not. */
+/** A create that the engine started but did not see finish. The resource may or may not exist. */
 export interface PendingCreate {
   readonly urn: string;
   readonly type: string;
@@ -48,17 +49,17 @@ export interface PendingCreate {
   readonly parent: string | null;
   /** URN. */
   readonly provider: string | null;
-  /** As the provider was given them. */
+  /** The inputs that the provider received. */
   readonly inputs: Readonly<Record<string, unknown>>;
 }
 
 export interface StackState {
   readonly resources: readonly StateResource[];
-  /** One for each URN, also where several `up`s were cut short. */
+  /** One for each URN, even if several updates were interrupted. */
   readonly creates: readonly PendingCreate[];
 }
 
-/** @throws Error where the text is no exported state */
+/** @throws Error if the text is not an exported state */
 export const readState = (text: string): StackState => stateOf(Exported.parse(JSON.parse(text)));
 
 export function stateOf({ deployment }: z.output<typeof Exported>): StackState {
@@ -82,12 +83,9 @@ const pendingCreate = ({
 }: z.output<typeof Resource>): PendingCreate => ({
   urn,
   type,
-  name: nameOf(urn),
+  name: nameInUrn(urn),
   custom,
   parent,
   provider: provider === "" ? null : provider.slice(0, provider.lastIndexOf("::")),
   inputs,
 });
-
-/** `urn:pulumi:STACK::PROJECT::TYPE::NAME`; a name may have `::` in it. */
-export const nameOf = (urn: string): string => urn.split("::").slice(3).join("::");

@@ -1,41 +1,41 @@
-/** What became of creates that were cut short: from the state and from what AWS has, without any call. */
+/** Decides the outcome of interrupted creates by comparing the state with the resources found in AWS. */
 import type { PendingCreate, StackState } from "./state.ts";
 
 /**
- * Some things are made by more than one call. What the later ones set, the next `up` sets; but a new security group has a rule of
- * AWS's own, to everywhere, which the provider takes out by its second call: left in, it stands in the way of the same rule of
- * the program (terraform-provider-aws, resourceSecurityGroupCreate).
+ * The allow-all egress rule that AWS adds to a new security group. The provider revokes it in a second call
+ * (terraform-provider-aws, resourceSecurityGroupCreate). The next `up` completes other half-finished creates, but this rule
+ * would stay and conflict with the program's identical one.
  */
-export interface FirstRule {
+export interface DefaultEgressRule {
   readonly groupId: string;
   readonly ruleId: string;
 }
 
-/** Something in AWS that a create may have made, or that is to be taken over. */
+/** An AWS resource that may match a pending create or a resource to adopt. */
 export interface Candidate {
-  /** As the state has it; null where that is no id of AWS's own. */
+  /** The id as it appears in the state; null if AWS assigns none. */
   readonly id: string | null;
-  /** What `pulumi import` takes for it. */
+  /** The id for `pulumi import`. */
   readonly importId: string;
   readonly tags: Readonly<Record<string, string>>;
-  /** AWS lets there be only one with this name or key: a second create would fail. */
+  /** AWS allows only one resource with this name or key, so a second create would fail. */
   readonly unique: boolean;
-  /** Why it cannot be what was asked for, though it has its name. */
+  /** Why this is not the requested resource, although the name matches. */
   readonly differs?: string;
-  readonly firstRule?: FirstRule;
-  /** Of a load balancer: records lead to it. */
+  readonly defaultEgress?: DefaultEgressRule;
+  /** A load balancer's DNS name, which records point to. */
   readonly dnsName?: string;
 }
 
 export type Verdict =
-  /** AWS made it, the state lacks it. */
-  | { readonly kind: "there"; readonly importId: string; readonly firstRule?: FirstRule }
-  /** The state has the former one, which was deleted for it: AWS has made it in its place. */
+  /** The resource exists in AWS but not in the state. */
+  | { readonly kind: "there"; readonly importId: string; readonly defaultEgress?: DefaultEgressRule }
+  /** AWS has the replacement, and the state still has the deleted resource. */
   | { readonly kind: "remade"; readonly importId: string }
-  /** The state has it already: only the note of the operation is left over. */
+  /** The resource is already in the state. Only the pending operation is left over. */
   | { readonly kind: "noted" }
   | { readonly kind: "absent" }
-  /** Whether it came to its end does not matter: the next `up` does it again without harm. */
+  /** The next `up` can safely repeat the create, whether or not it finished. */
   | { readonly kind: "again"; readonly why: string }
   | { readonly kind: "undecided"; readonly why: string };
 
@@ -44,53 +44,54 @@ export interface Judged {
   readonly verdict: Verdict;
 }
 
-const COMMAND = "the command finds out what is done and goes on from there";
-const APPLIED = "server-side apply takes over what is there";
-const IN_STATE = "it stands in the stack's state only";
-const TWICE = "AWS takes the same call twice";
-const TAKEN_OVER = "it is taken over by its id, and never made";
+const COMMAND = "the command resumes where it stopped";
+const APPLIED = "server-side apply takes over the existing object";
+const IN_STATE = "it exists only in the stack's state";
+const IDEMPOTENT = "the AWS call is idempotent";
+const ADOPTED = "it is adopted by id and never created";
 
-/** By the beginning of the type; sources for AWS: API reference of the calls that the provider makes. */
-const AGAIN: readonly (readonly [type: string, why: string])[] = [
+/** Matched by type prefix. Source for AWS: the API reference of the calls that the provider makes. */
+const REPEATABLE: readonly (readonly [type: string, why: string])[] = [
   ["command:", COMMAND],
-  // True for the provider that the lockfile names; from 4.29 on it refuses what exists unless told `upsertExistingObjects`.
+  // True for the provider version in the lockfile. Since 4.29 it rejects existing objects unless `upsertExistingObjects` is
+  // set.
   ["kubernetes:", APPLIED],
   ["pulumi:", IN_STATE],
-  ["aws:ebs/volume:", TAKEN_OVER],
-  ["aws:ec2/vpcPeeringConnectionAccepter:", TWICE],
-  ["aws:ec2/peeringConnectionOptions:", TWICE],
-  ["aws:iam/rolePolicy:", TWICE],
-  ["aws:iam/rolePolicyAttachment:", TWICE],
+  ["aws:ebs/volume:", ADOPTED],
+  ["aws:ec2/vpcPeeringConnectionAccepter:", IDEMPOTENT],
+  ["aws:ec2/peeringConnectionOptions:", IDEMPOTENT],
+  ["aws:iam/rolePolicy:", IDEMPOTENT],
+  ["aws:iam/rolePolicyAttachment:", IDEMPOTENT],
 ];
 
-/** Why this create may simply be done again; null: not before somebody has looked whether it was done. */
+/** Why the create is safe to repeat; null if the resource must be looked up first. */
 export function repeatable({ type, custom }: Pick<PendingCreate, "type" | "custom">): string | null {
   if (!custom) return IN_STATE;
-  return AGAIN.find(([beginning]) => type.startsWith(beginning))?.[1] ?? null;
+  return REPEATABLE.find(([prefix]) => type.startsWith(prefix))?.[1] ?? null;
 }
 
 /**
- * One verdict for each pending create, in their order.
- * @param found  URN to what AWS has, or to why nobody can say; only for what is not repeatable
- * @param told   URN to the id that a person gave for `pulumi import`, or null for "it is not there"
- * @param again  why one need not be looked for; null: it must be
+ * Returns one verdict for each pending create, in order.
+ * @param found  by URN, the candidates in AWS or why the search was impossible; not needed for repeatable creates
+ * @param answers  by URN, the import id that the user gave, or null if they said that the resource does not exist
+ * @param whyRepeatable  why a create needs no lookup; null if it needs one
  */
 export function judge(
   state: StackState,
   found: ReadonlyMap<string, readonly Candidate[] | string>,
-  told: ReadonlyMap<string, string | null> = new Map(),
-  again: (create: PendingCreate) => string | null = repeatable,
+  answers: ReadonlyMap<string, string | null> = new Map(),
+  whyRepeatable: (create: PendingCreate) => string | null = repeatable,
 ): Judged[] {
   const judged = state.creates.map((create) => {
-    const why = again(create);
-    const seen = found.get(create.urn) ?? "it was not looked for";
+    const why = whyRepeatable(create);
+    const seen = found.get(create.urn) ?? "it was not looked up";
     const verdict: Verdict =
-      why === null ? verdictOf(create, state, seen, told.get(create.urn)) : { kind: "again", why };
+      why === null ? verdictOf(create, state, seen, answers.get(create.urn)) : { kind: "again", why };
     return { create, verdict };
   });
   const replaced = new Set(state.resources.filter((one) => one.pendingReplacement).map(({ urn }) => urn));
   return judged
-    .map((one) => onlyOnce(one, judged))
+    .map((one) => rejectSharedMatch(one, judged))
     .map(({ create, verdict }) =>
       verdict.kind === "there" && replaced.has(create.urn)
         ? { create, verdict: { kind: "remade", importId: verdict.importId } }
@@ -102,46 +103,46 @@ function verdictOf(
   create: PendingCreate,
   state: StackState,
   found: readonly Candidate[] | string,
-  told: string | null | undefined,
+  answers: string | null | undefined,
 ): Verdict {
-  if (told === null) return { kind: "absent" };
-  if (told !== undefined) return { kind: "there", importId: told };
+  if (answers === null) return { kind: "absent" };
+  if (answers !== undefined) return { kind: "there", importId: answers };
   if (typeof found === "string") return undecided(found);
 
   const own = state.resources.find(
     ({ urn, pendingReplacement }) => urn === create.urn && pendingReplacement !== true,
   );
-  const ofOthers = new Set(
+  const claimedIds = new Set(
     state.resources.filter(({ type, urn }) => type === create.type && urn !== create.urn).map(({ id }) => id),
   );
   const wanted = Object.entries(tagsOf(create.inputs));
-  const like = found.filter(
+  const matches = found.filter(
     ({ id, tags, differs }) =>
       differs === undefined &&
-      !(id !== null && ofOthers.has(id)) &&
+      !(id !== null && claimedIds.has(id)) &&
       wanted.every(([key, value]) => tags[key] === value),
   );
-  const ids = like.map(({ importId }) => importId).join(", ");
+  const ids = matches.map(({ importId }) => importId).join(", ");
   if (own !== undefined) {
-    const others = like.filter(({ id }) => id !== null && id !== own.id);
+    const others = matches.filter(({ id }) => id !== null && id !== own.id);
     if (others.length === 0) return { kind: "noted" };
     return undecided(
-      `the state has it as ${own.id}; AWS has ${others.map(({ id }) => id).join(", ")} as well`,
+      `the state has it as ${own.id}, but AWS also has ${others.map(({ id }) => id).join(", ")}`,
     );
   }
-  const [first, ...more] = like;
-  if (more.length > 0) return undecided(`AWS has ${like.length} that fit: ${ids}`);
+  const [first, ...more] = matches;
+  if (more.length > 0) return undecided(`AWS has ${matches.length} matches: ${ids}`);
   if (first !== undefined) {
-    const { importId, firstRule } = first;
-    return { kind: "there", importId, ...(firstRule === undefined ? {} : { firstRule }) };
+    const { importId, defaultEgress } = first;
+    return { kind: "there", importId, ...(defaultEgress === undefined ? {} : { defaultEgress }) };
   }
   const taken = found.find(({ unique }) => unique);
   if (taken === undefined) return { kind: "absent" };
-  return undecided(`${taken.importId} has its name, but ${taken.differs ?? "not its tags"}`);
+  return undecided(`${taken.importId} has the same name, but ${taken.differs ?? "different tags"}`);
 }
 
-/** Two creates that would take the same thing: nobody knows whose it is. */
-function onlyOnce({ create, verdict }: Judged, all: readonly Judged[]): Judged {
+/** If two creates match the same resource, neither can claim it. */
+function rejectSharedMatch({ create, verdict }: Judged, all: readonly Judged[]): Judged {
   if (verdict.kind !== "there") return { create, verdict };
   const rivals = all.filter(
     (one) =>
@@ -152,12 +153,12 @@ function onlyOnce({ create, verdict }: Judged, all: readonly Judged[]): Judged {
   );
   if (rivals.length === 0) return { create, verdict };
   const names = rivals.map((one) => one.create.name).join(", ");
-  return { create, verdict: undecided(`${verdict.importId} fits ${names} as well`) };
+  return { create, verdict: undecided(`${verdict.importId} also matches ${names}`) };
 }
 
 const undecided = (why: string): Verdict => ({ kind: "undecided", why });
 
-/** A map, or for Auto Scaling groups a list of `{ key, value }`. */
+/** Tags are a map, except on Auto Scaling groups, which have a list of `{ key, value }`. */
 function tagsOf({ tags }: PendingCreate["inputs"]): Record<string, unknown> {
   if (Array.isArray(tags))
     return Object.fromEntries(

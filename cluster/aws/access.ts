@@ -1,19 +1,19 @@
-/** How to reach the AWS side of a cluster, and what of it belongs to the cluster. Loads no SDK: schemas of specs need it. */
+/** How to reach AWS, and which resources belong to the cluster. Command specs import this file, so it loads no SDK. */
 import { z } from "zod";
 
 export const AwsAccess = z.strictObject({
   region: z.string(),
-  /** One URL for every service: a lab, or a gateway. Default: AWS's own endpoints. */
+  /** One URL for all services, such as a lab or a gateway. Default: AWS's public endpoints. */
   endpoint: z.string().optional(),
-  /** Value of the tag `KubernetesCluster` on what belongs to the cluster. */
+  /** The value of the `KubernetesCluster` tag on the cluster's resources. */
   clusterTag: z.string(),
-  /** Tags `Name` of the VPCs that are looked at. */
+  /** The `Name` tags of the VPCs to read. */
   vpcs: z.array(z.string()),
   /** Hosted zones whose records are read. */
   zoneIds: z.array(z.string()),
-  /** EBS volumes that are looked at: those of the control plane's members. Default: none. */
+  /** The EBS volumes of the control plane's members. Default: none. */
   volumeIds: z.array(z.string()).optional(),
-  /** What has this in its tag `Name` is looked for, where a clean-up asks. Default: nothing is. */
+  /** A cleanup searches for resources whose `Name` tag contains this text. Default: no search. */
   namePart: z.string().optional(),
 });
 export type AwsAccess = z.output<typeof AwsAccess>;

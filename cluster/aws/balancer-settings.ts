@@ -3,7 +3,7 @@ import * as elb from "@aws-sdk/client-elastic-load-balancing-v2";
 import type { ExistingBalancer } from "../../analysis/adoption/balancer.ts";
 import type { AwsAccess } from "./access.ts";
 import { orNone } from "./error.ts";
-import { AwsSession } from "./session.ts";
+import { inSession, type AwsSession } from "./session.ts";
 
 /**
  * @returns null if no load balancer has this name
@@ -14,8 +14,7 @@ export async function readBalancer(
   name: string,
   port: number,
 ): Promise<ExistingBalancer | null> {
-  const session = new AwsSession(access, new AbortController().signal);
-  try {
+  return await inSession(access, new AbortController().signal, async (session) => {
     const found = await orNone(
       ["LoadBalancerNotFoundException"],
       session.call("elasticloadbalancing:DescribeLoadBalancers", (options) =>
@@ -36,9 +35,7 @@ export async function readBalancer(
       otherPorts: listeners.flatMap(({ Port = port }) => (Port === port ? [] : [Port])),
       attributes: await readAttributes(session, arn, listener),
     };
-  } finally {
-    session.close();
-  }
+  });
 }
 
 async function readAttributes(

@@ -1,4 +1,4 @@
-/** Reads of Elastic Load Balancing and CloudWatch: balancers and target groups of the VPCs, target health, open connections. */
+/** Reads load balancers, target groups, target health and open connections from Elastic Load Balancing and CloudWatch. */
 import { paginateGetMetricData, type MetricDataQuery } from "@aws-sdk/client-cloudwatch";
 import {
   DescribeTargetGroupAttributesCommand,
@@ -22,10 +22,10 @@ export const NO_TARGET_GROUP = "TargetGroupNotFoundException";
  */
 const CALLS_AT_ONCE = 5;
 const FLOW_MINUTES = 3;
-/** The most queries in one call (CloudWatch API reference, GetMetricData). */
-const QUERIES_A_CALL = 500;
+/** The API's limit (CloudWatch API reference, GetMetricData). */
+const QUERIES_PER_CALL = 500;
 
-/** Elastic Load Balancing has no filters: all are paged through, and what is in other VPCs is left out. */
+/** Elastic Load Balancing has no filters, so this lists all target groups and drops those of other VPCs. */
 export async function readTargetGroups(
   session: AwsSession,
   vpcIds: readonly string[],
@@ -46,7 +46,7 @@ async function readTargetGroup(session: AwsSession, group: TargetGroup): Promise
   return targetGroupFacts(group, delay, targets);
 }
 
-/** A target that was deregistered is listed as `draining` until its connections are over, then no more. */
+/** A deregistered target is listed as `draining` until its connections have drained, and then disappears. */
 export async function readTargets(session: AwsSession, arn: string): Promise<TargetFacts[]> {
   const { TargetHealthDescriptions = [] } = await session.call(
     "elasticloadbalancing:DescribeTargetHealth",
@@ -90,9 +90,9 @@ async function readDelay(session: AwsSession, arn: string): Promise<number> {
 }
 
 /**
- * The highest ActiveFlowCount of the last minutes, by ARN; a balancer of which there is no data is not in the map.
- * Source: NLB guide, "CloudWatch metrics": the metric is reported always, once a minute, and has the dimension
- * LoadBalancer, the end of the ARN. Balancers of other types have no such metric.
+ * Returns the recent peak of ActiveFlowCount by ARN, omitting load balancers without data. Only network load balancers have
+ * this metric. They always report it once a minute, with the end of the ARN as the dimension LoadBalancer (NLB guide,
+ * "CloudWatch metrics").
  */
 async function readFlows(
   session: AwsSession,
@@ -103,21 +103,21 @@ async function readFlows(
   );
   const flows = new Map<string, number>();
   const now = Date.now();
-  for (let first = 0; first < arns.length; first += QUERIES_A_CALL) {
-    const some = arns.slice(first, first + QUERIES_A_CALL);
+  for (let first = 0; first < arns.length; first += QUERIES_PER_CALL) {
+    const batch = arns.slice(first, first + QUERIES_PER_CALL);
     const pages = await session.pages("cloudwatch:GetMetricData", (options) =>
       paginateGetMetricData(
         { client: session.cloudWatch },
         {
           StartTime: new Date(now - FLOW_MINUTES * 60_000),
           EndTime: new Date(now),
-          MetricDataQueries: some.map(flowQuery),
+          MetricDataQueries: batch.map(flowQuery),
         },
         options,
       ),
     );
     for (const { Id = "", Values = [] } of pages.flatMap(({ MetricDataResults = [] }) => MetricDataResults)) {
-      const arn = some[Number(Id.slice(FLOW_ID.length))];
+      const arn = batch[Number(Id.slice(FLOW_ID.length))];
       if (arn !== undefined && Values.length > 0) flows.set(arn, Math.max(flows.get(arn) ?? 0, ...Values));
     }
   }

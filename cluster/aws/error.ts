@@ -1,13 +1,46 @@
-/** From an error of the SDK to one finding that says which call failed, why, and what to do. */
-import type { Finding, Severity } from "../../analysis/finding.ts";
+/** Turns an SDK error into a finding that names the failed call. */
+import { defineRule, type Finding } from "../../analysis/finding.ts";
 import { ConnectError } from "../connect.ts";
 import type { AwsAccess } from "./access.ts";
 
-/** A call to AWS that failed. `hold`: time may mend it (AWS away, throttled); `refuse`: it will not. */
+const AWS_CREDENTIALS = defineRule({
+  code: "AWS-CREDENTIALS",
+  severity: "refuse",
+  rule: "credentials come from the same sources as for the AWS CLI, and must be valid in the configured region",
+  repair:
+    "try `aws sts get-caller-identity` in the same shell; log in again (`aws sso login`), set AWS_PROFILE, or set " +
+    "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY",
+});
+const AWS_DENIED = defineRule({
+  code: "AWS-DENIED",
+  severity: "refuse",
+  rule: "the caller needs permission for every AWS call that the plan makes",
+  repair: "grant the action to the caller (see `aws sts get-caller-identity`), or use another profile",
+});
+const AWS_THROTTLED = defineRule({
+  code: "AWS-THROTTLED",
+  severity: "hold",
+  rule: "AWS limits the request rate of each account in a region; the SDK has already retried several times",
+  repair: "find out what else is making many calls in this account, then run again",
+});
+export const AWS_UNREACHABLE = defineRule({
+  code: "AWS-UNREACHABLE",
+  severity: "hold",
+  rule: "no check passes and nothing is changed while AWS is unreachable",
+  repair: "make sure that the region exists and its endpoints are reachable (network, proxy, VPN)",
+});
+const AWS_REFUSED = defineRule({
+  code: "AWS-REFUSED",
+  severity: "refuse",
+  rule: "the plan cannot continue if AWS rejects a call",
+  repair: "read AWS's message, and look up the error code in the AWS API reference",
+});
+
+/** A failed AWS call. Its finding is a `hold` if the failure is transient, such as an outage or throttling. */
 export class AwsError extends ConnectError {
-  /** As IAM policies name it, e.g. `elasticloadbalancing:DescribeTargetHealth`. */
+  /** The IAM action, e.g. `elasticloadbalancing:DescribeTargetHealth`. */
   readonly action: string;
-  /** AWS's error code, e.g. `ValidationError`; the name of the SDK's error where there was no answer. */
+  /** AWS's error code, e.g. `ValidationError`, or the name of the SDK's error if AWS did not answer. */
   readonly code: string;
 
   constructor(action: string, code: string, finding: Finding) {
@@ -18,7 +51,7 @@ export class AwsError extends ConnectError {
   }
 }
 
-/** Returns null if the call fails with one of these codes, by which AWS says that something does not exist. */
+/** Returns null if the call fails with one of these "not found" codes. */
 export async function orNone<T>(codes: readonly string[], call: Promise<T>): Promise<T | null> {
   try {
     return await call;
@@ -28,19 +61,16 @@ export async function orNone<T>(codes: readonly string[], call: Promise<T>): Pro
   }
 }
 
-/** What the SDK's errors have in common; anything may be missing. */
-interface Thrown {
+interface SdkError {
   readonly name?: string;
   readonly message?: string;
-  /** Of Node's network errors. */
+  /** Set on Node's network errors. */
   readonly code?: string;
-  readonly errors?: readonly Thrown[];
+  readonly errors?: readonly SdkError[];
   readonly $metadata?: { readonly httpStatusCode?: number };
 }
 
-type Kind = "credentials" | "denied" | "throttled" | "away" | "other";
-
-// Sources: EC2 API error codes, IAM and CloudWatch "Common errors"; the SDK's own names for what happens before a call.
+// Sources: EC2 API error codes; IAM and CloudWatch "Common errors"; the errors that the SDK throws before sending.
 const CREDENTIALS = new Set([
   "CredentialsProviderError",
   "TokenProviderError",
@@ -81,79 +111,41 @@ const NETWORK =
   /^(ECONN|ENOTFOUND|EAI_|ETIMEDOUT|EHOST|ENET|EPIPE|EPROTO|CERT_|ERR_TLS|UNABLE_TO|DEPTH_ZERO)/;
 
 export function awsError(thrown: unknown, action: string, access: AwsAccess): AwsError {
-  const error = (typeof thrown === "object" && thrown !== null ? thrown : {}) as Thrown;
-  // Of Node's own errors the name says nothing, and the code (`ECONNREFUSED`) everything.
+  const error = (typeof thrown === "object" && thrown !== null ? thrown : {}) as SdkError;
+  // Node's errors have a generic name, so use their code, such as `ECONNREFUSED`.
   const code = (error.name === "Error" ? error.code : error.name) ?? error.code ?? "UnknownError";
-  const said = messageOf(error);
-  const shape = SHAPES[kindOf(error, code)](said, code, action, access);
-  return new AwsError(action, code, { subject: `AWS ${access.region}`, ...shape });
+  return new AwsError(action, code, classify(error, code, action, access));
 }
 
-function kindOf(error: Thrown, code: string): Kind {
-  if (CREDENTIALS.has(code)) return "credentials";
-  if (DENIED.has(code)) return "denied";
-  if (THROTTLED.has(code)) return "throttled";
+function classify(error: SdkError, code: string, action: string, { region, endpoint }: AwsAccess): Finding {
+  const subject = `AWS ${region}`;
+  const detail = `${code}: ${messageOf(error)}`;
+  if (CREDENTIALS.has(code))
+    return AWS_CREDENTIALS(subject, `${action}: ${detail}`, {
+      repair: `${AWS_CREDENTIALS.repair}; make sure that region ${region} is enabled in the account`,
+    });
+  if (DENIED.has(code))
+    return AWS_DENIED(subject, `${action} is not allowed: ${detail}`, {
+      repair: `grant ${action} to the caller (see \`aws sts get-caller-identity\`), or use another profile`,
+    });
   const status = error.$metadata?.httpStatusCode ?? 0;
-  if (status === 429) return "throttled";
-  if (status >= 500) return "away";
-  const network = [error.code ?? "", ...(error.errors ?? []).map((one) => one.code ?? "")];
-  return TIMED_OUT.has(code) || network.some((one) => NETWORK.test(one)) ? "away" : "other";
-}
-
-interface Shape {
-  readonly code: string;
-  readonly severity: Severity;
-  readonly message: string;
-  readonly rule: string;
-  readonly repair: string;
-}
-
-const SHAPES: Readonly<
-  Record<Kind, (said: string, code: string, action: string, access: AwsAccess) => Shape>
-> = {
-  credentials: (said, code, action, { region }) => ({
-    code: "AWS-CREDENTIALS",
-    severity: "refuse",
-    message: `${action}: ${code}: ${said}`,
-    rule: "credentials are found as the AWS CLI finds them, and must be valid in the region of the config",
-    repair:
-      "try `aws sts get-caller-identity` in the same shell: log in again (`aws sso login`), or set AWS_PROFILE, or " +
-      `AWS_ACCESS_KEY_ID with AWS_SECRET_ACCESS_KEY; see that the account has the region ${region} enabled`,
-  }),
-  denied: (said, code, action) => ({
-    code: "AWS-DENIED",
-    severity: "refuse",
-    message: `${action} is not allowed: ${code}: ${said}`,
-    rule: "the caller may make each call that the plan needs",
-    repair: `allow ${action} to the caller (see \`aws sts get-caller-identity\`), or use another profile`,
-  }),
-  throttled: (said, code, action) => ({
-    code: "AWS-THROTTLED",
-    severity: "hold",
-    message: `${action}: ${code}: ${said}`,
-    rule: "AWS limits the calls of an account in a region; the SDK has tried again several times",
-    repair: "see who else makes so many calls in this account, then run again",
-  }),
-  away: (said, code, action, { region, endpoint }) => ({
-    code: "AWS-UNREACHABLE",
-    severity: "hold",
-    message: `${action}: ${endpoint ?? `the endpoint of ${region}`} does not answer: ${code}: ${said}`,
-    rule: "nothing counts as seen, and nothing is changed, while AWS cannot say how things are",
-    repair:
+  if (THROTTLED.has(code) || status === 429) return AWS_THROTTLED(subject, `${action}: ${detail}`);
+  const networkFailed = [error, ...(error.errors ?? [])].some((one) => NETWORK.test(one.code ?? ""));
+  if (status >= 500 || TIMED_OUT.has(code) || networkFailed)
+    return AWS_UNREACHABLE(
+      subject,
+      `${action}: ${endpoint ?? `the endpoint of ${region}`} does not answer: ${detail}`,
       endpoint === undefined
-        ? `see that there is a region ${region} and that its endpoints can be reached (network, proxy, VPN)`
-        : "see that something listens at vpc.aws.endpoint, or leave it out for AWS's own endpoints",
-  }),
-  other: (said, code, action) => ({
-    code: "AWS-REFUSED",
-    severity: "refuse",
-    message: `${action}: ${code}: ${said}`,
-    rule: `AWS answered no (its error code ${code})`,
-    repair: "read its message; the AWS API reference describes the code",
-  }),
-};
+        ? {}
+        : {
+            repair:
+              "make sure that vpc.aws.endpoint is reachable, or remove it to use AWS's public endpoints",
+          },
+    );
+  return AWS_REFUSED(subject, `${action}: ${detail}`);
+}
 
-function messageOf(error: Thrown): string {
+function messageOf(error: SdkError): string {
   const inner = (error.errors ?? []).map((one) => one.message ?? "").filter((text) => text !== "");
   const text = error.message === undefined || error.message === "" ? inner.join("; ") : error.message;
   return text === "" ? "no message" : text;

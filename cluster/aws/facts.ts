@@ -1,4 +1,4 @@
-/** From what AWS answers to facts: one mapping for the live account and for the files that `aws … describe-…` writes. */
+/** Maps AWS responses to facts, both for a live account and for files saved from `aws … describe-…`. */
 import type { AutoScalingGroup } from "@aws-sdk/client-auto-scaling";
 import type {
   Instance,
@@ -36,8 +36,9 @@ import type {
   TargetGroupFacts,
   VpcFacts,
 } from "../../analysis/aws.ts";
+import { plainName } from "../../analysis/support/hosts.ts";
 
-/** Set by Auto Scaling itself on each instance that it starts. */
+/** Auto Scaling sets this tag on every instance that it launches. */
 const GROUP_TAG = "aws:autoscaling:groupName";
 const DELAY_ATTRIBUTE = "deregistration_delay.timeout_seconds";
 /** AWS's default. Source: NLB guide, "Target group attributes". */
@@ -50,13 +51,13 @@ export function vpcFacts(vpc: Vpc): VpcFacts {
   const associated = (vpc.CidrBlockAssociationSet ?? [])
     .filter((one) => one.CidrBlockState?.State === "associated")
     .flatMap(({ CidrBlock }) => CidrBlock ?? []);
-  // The VPC's own range first, as the config has it.
-  const own = vpc.CidrBlock === undefined ? [] : [vpc.CidrBlock];
+  // The primary CIDR comes first, as in the config.
+  const primary = vpc.CidrBlock === undefined ? [] : [vpc.CidrBlock];
   return {
     id: vpc.VpcId ?? "",
     ...(vpc.OwnerId === undefined ? {} : { owner: vpc.OwnerId }),
     name: tagsOf(vpc.Tags)["Name"] ?? null,
-    cidrs: [...new Set([...own, ...associated])],
+    cidrs: [...new Set([...primary, ...associated])],
     available: vpc.State === "available",
   };
 }
@@ -117,7 +118,7 @@ export const securityGroupFacts = (group: SecurityGroup): SecurityGroupFacts => 
     [
       ...IpRanges.map(({ CidrIp }) => CidrIp),
       ...PrefixListIds.map(({ PrefixListId }) => PrefixListId),
-    ].flatMap((range) => (range === undefined ? [] : { range, ...whatOf(permission) })),
+    ].flatMap((range) => (range === undefined ? [] : { range, ...protocolAndPorts(permission) })),
   ),
 });
 
@@ -133,10 +134,14 @@ const referencesOf = (
   direction: References[number]["direction"],
 ): References =>
   (permissions ?? []).flatMap(({ UserIdGroupPairs = [], ...permission }) =>
-    UserIdGroupPairs.map(({ GroupId = "" }) => ({ groupId: GroupId, direction, ...whatOf(permission) })),
+    UserIdGroupPairs.map(({ GroupId = "" }) => ({
+      groupId: GroupId,
+      direction,
+      ...protocolAndPorts(permission),
+    })),
   );
 
-function whatOf({
+function protocolAndPorts({
   IpProtocol = "-1",
   FromPort,
   ToPort,
@@ -230,13 +235,13 @@ export const targetGroupFacts = (
   targets,
 });
 
-/** Of a target group's attributes, in seconds. */
+/** Returns the delay in seconds. */
 export function deregistrationDelay(attributes: readonly TargetGroupAttribute[]): number {
   const value = attributes.find(({ Key }) => Key === DELAY_ATTRIBUTE)?.Value;
   return value === undefined ? DELAY_DEFAULT : Number(value);
 }
 
-/** @param groups  all target groups: they say which balancers they serve */
+/** @param groups  all target groups; each lists the load balancers that it serves */
 export function loadBalancerFacts(
   balancer: LoadBalancer,
   groups: readonly TargetGroup[],
@@ -271,13 +276,6 @@ export function recordFacts(zoneId: string, record: ResourceRecordSet): RecordFa
   };
 }
 
-/** Lower case, no final dot, and `*` where Route 53 writes `\052`. Source: Route 53 guide, "DNS domain name format". */
-export const plainName = (name: string): string =>
-  name
-    .replace(/\\(\d{3})/g, (_, octal: string) => String.fromCharCode(Number.parseInt(octal, 8)))
-    .replace(/\.$/, "")
-    .toLowerCase();
-
-/** Only values that are names are names: a TXT record keeps its case. */
+/** Normalises only values that are DNS names. A TXT record keeps its case. */
 const plainValue = (type: string | undefined, value: string): string =>
   type === "CNAME" || type === "NS" ? plainName(value) : value;

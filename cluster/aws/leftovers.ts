@@ -1,4 +1,4 @@
-/** Reads of EC2 for a clean-up: what else is in a VPC, and what has a part of a name in its tag `Name`. */
+/** EC2 reads for a cleanup: the resources left in a VPC, and those whose `Name` tag contains a given text. */
 import {
   paginateDescribeEgressOnlyInternetGateways,
   paginateDescribeInternetGateways,
@@ -20,16 +20,16 @@ const attachedTo = (vpcIds: readonly string[]): Filter => ({
   Values: [...vpcIds],
 });
 
-/** States in which EC2 still lists what is gone. */
-const OVER = new Set(["deleted", "detached", "failed", "rejected", "expired"]);
-const stands = (state: string | undefined): boolean => !OVER.has((state ?? "").toLowerCase());
+/** EC2 still lists resources in these states, although they are gone. */
+const GONE = new Set(["deleted", "detached", "failed", "rejected", "expired"]);
+const isLive = (state: string | undefined): boolean => !GONE.has((state ?? "").toLowerCase());
 
 const natGateways: Read = async (session, vpcIds) => {
   const pages = await session.pages("ec2:DescribeNatGateways", (options) =>
     paginateDescribeNatGateways({ client: session.ec2 }, { Filter: [ofVpcs(vpcIds)] }, options),
   );
   return pages.flatMap(({ NatGateways = [] }) =>
-    NatGateways.filter(({ State }) => stands(State)).map((one) => ({
+    NatGateways.filter(({ State }) => isLive(State)).map((one) => ({
       kind: "NAT gateway" as const,
       id: one.NatGatewayId ?? "",
       vpcId: one.VpcId ?? "",
@@ -44,7 +44,7 @@ const endpoints: Read = async (session, vpcIds) => {
     paginateDescribeVpcEndpoints({ client: session.ec2 }, { Filters: [ofVpcs(vpcIds)] }, options),
   );
   return pages.flatMap(({ VpcEndpoints = [] }) =>
-    VpcEndpoints.filter(({ State }) => stands(State)).map((one) => ({
+    VpcEndpoints.filter(({ State }) => isLive(State)).map((one) => ({
       kind: "VPC endpoint" as const,
       id: one.VpcEndpointId ?? "",
       vpcId: one.VpcId ?? "",
@@ -58,7 +58,7 @@ const networkAcls: Read = async (session, vpcIds) => {
   const pages = await session.pages("ec2:DescribeNetworkAcls", (options) =>
     paginateDescribeNetworkAcls({ client: session.ec2 }, { Filters: [ofVpcs(vpcIds)] }, options),
   );
-  // The default one goes with its VPC.
+  // The default ACL is deleted with its VPC.
   return pages.flatMap(({ NetworkAcls = [] }) =>
     NetworkAcls.filter(({ IsDefault }) => IsDefault !== true).map((one) => ({
       kind: "network ACL" as const,
@@ -83,7 +83,7 @@ function attached(
   vpcIds: readonly string[],
 ): TenantFacts[] {
   return (attachments ?? [])
-    .filter(({ State, VpcId = "" }) => stands(State) && vpcIds.includes(VpcId))
+    .filter(({ State, VpcId = "" }) => isLive(State) && vpcIds.includes(VpcId))
     .map(({ VpcId = "" }) => ({ kind, id: id ?? "", vpcId: VpcId, subnetId: null, text: "" }));
 }
 
@@ -99,7 +99,7 @@ const internetGateways: Read = async (session, vpcIds) => {
 };
 
 const egressOnlyGateways: Read = async (session, vpcIds) => {
-  // It has no filter by VPC.
+  // This call cannot filter by VPC.
   const pages = await session.pages("ec2:DescribeEgressOnlyInternetGateways", (options) =>
     paginateDescribeEgressOnlyInternetGateways({ client: session.ec2 }, {}, options),
   );
@@ -132,7 +132,7 @@ export async function readTenants(session: AwsSession): Promise<TenantFacts[]> {
   return (await Promise.all(READS.map((read) => read(session, vpcIds)))).flat();
 }
 
-/** EC2 only: launch templates, volumes, rules of security groups and the like. */
+/** Covers only EC2 resources, such as launch templates, volumes and security group rules. */
 export async function readNamed(session: AwsSession, part: string): Promise<NamedFacts[]> {
   const pages = await session.pages("ec2:DescribeTags", (options) =>
     paginateDescribeTags(
@@ -140,7 +140,7 @@ export async function readNamed(session: AwsSession, part: string): Promise<Name
       {
         Filters: [
           { Name: "key", Values: ["Name"] },
-          // EC2 user guide, "List and filter resources": an asterisk stands for any number of characters.
+          // EC2 user guide, "List and filter resources": an asterisk matches any number of characters.
           { Name: "value", Values: [`*${part}*`] },
         ],
       },

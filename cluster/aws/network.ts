@@ -1,4 +1,4 @@
-/** Reads of EC2: the VPCs that were asked for, by their tag `Name`, and what is in them. */
+/** Reads the configured VPCs, found by their `Name` tag, and their network resources. */
 import {
   paginateDescribeNetworkInterfaces,
   paginateDescribeRouteTables,
@@ -26,9 +26,9 @@ import {
 } from "./facts.ts";
 import type { AwsSession } from "./session.ts";
 
-/** The most that EC2 gives. */
-const INTERFACES_A_PAGE = 1_000;
-/** Values of one filter that EC2 takes at once. Source: EC2 user guide, "List and filter resources". */
+/** EC2's maximum. */
+const INTERFACES_PER_PAGE = 1_000;
+/** The maximum number of values in one filter. Source: EC2 user guide, "List and filter resources". */
 const FILTER_VALUES = 200;
 
 export const ofVpcs = (vpcIds: readonly string[]): Filter => ({ Name: "vpc-id", Values: [...vpcIds] });
@@ -37,7 +37,7 @@ export async function readVpcs(session: AwsSession): Promise<VpcFacts[]> {
   const names = session.access.vpcs;
   if (names.length === 0) return [];
   if (names.length > FILTER_VALUES)
-    throw new RangeError(`at most ${FILTER_VALUES} VPCs, not ${names.length}`);
+    throw new RangeError(`can read at most ${FILTER_VALUES} VPCs, not ${names.length}`);
   const pages = await session.pages("ec2:DescribeVpcs", (options) =>
     paginateDescribeVpcs(
       { client: session.ec2 },
@@ -85,7 +85,7 @@ export async function readInterfaces(
   if (vpcIds.length === 0) return [];
   const pages = await session.pages("ec2:DescribeNetworkInterfaces", (options) =>
     paginateDescribeNetworkInterfaces(
-      { client: session.ec2, pageSize: INTERFACES_A_PAGE },
+      { client: session.ec2, pageSize: INTERFACES_PER_PAGE },
       { Filters: [ofVpcs(vpcIds)] },
       options,
     ),
@@ -93,7 +93,7 @@ export async function readInterfaces(
   return pages.flatMap(({ NetworkInterfaces = [] }) => NetworkInterfaces.map(interfaceFacts));
 }
 
-/** Of which at least one side is one of these VPCs; those that were deleted are shown by EC2 for a while and left out. */
+/** Reads peerings with at least one side in these VPCs. Omits deleted ones, which EC2 keeps listing for a while. */
 export async function readPeerings(session: AwsSession, vpcIds: readonly string[]): Promise<PeeringFacts[]> {
   if (vpcIds.length === 0) return [];
   const sides = await Promise.all(

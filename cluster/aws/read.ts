@@ -1,4 +1,4 @@
-/** Reads the AWS side of a cluster into the one picture that every analysis works on. Read-only, paged, side by side. */
+/** Reads a cluster's AWS resources into facts for the analysis. Every function throws AwsError if a call fails. */
 import type { AwsFacts, InterfaceFacts, NamedFacts, TenantFacts } from "../../analysis/aws.ts";
 import type { AwsAccess } from "./access.ts";
 import { readLoadBalancers, readTargetGroups } from "./balancers.ts";
@@ -11,14 +11,11 @@ import {
   readSubnets,
   readVpcs,
 } from "./network.ts";
-import { AwsSession } from "./session.ts";
+import { inSession, type AwsSession } from "./session.ts";
 import { readGroups, readInstances, readVolumes } from "./workers.ts";
 import { readRecords } from "./zones.ts";
 
-/**
- * @param names  the DNS names whose records are read
- * @throws AwsError that names the call, and what to do
- */
+/** @param names  the DNS names whose records are read */
 export async function readAws(
   access: AwsAccess,
   names: readonly string[],
@@ -27,7 +24,6 @@ export async function readAws(
   return await inSession(access, signal, (session) => readFacts(session, names));
 }
 
-/** Of the VPCs; throws the same. */
 export async function readNetworkInterfaces(
   access: AwsAccess,
   signal: AbortSignal,
@@ -40,28 +36,15 @@ export async function readNetworkInterfaces(
   );
 }
 
-/** What else is in the VPCs; throws the same. */
+/** Reads the gateways, endpoints and network ACLs of the VPCs. */
 export const readVpcTenants = (access: AwsAccess, signal: AbortSignal): Promise<TenantFacts[]> =>
   inSession(access, signal, readTenants);
 
-/** What has a part of a name in its tag `Name`; throws the same. */
+/** Reads the resources whose `Name` tag contains `part`. */
 export const readNamedBy = (access: AwsAccess, part: string, signal: AbortSignal): Promise<NamedFacts[]> =>
   inSession(access, signal, (session) => readNamed(session, part));
 
-async function inSession<T>(
-  access: AwsAccess,
-  signal: AbortSignal,
-  read: (session: AwsSession) => Promise<T>,
-): Promise<T> {
-  const session = new AwsSession(access, signal);
-  try {
-    return await read(session);
-  } finally {
-    session.close();
-  }
-}
-
-/** Each part is a snapshot of its own moment. */
+/** The parts are read concurrently and do not form one consistent snapshot. */
 export async function readFacts(session: AwsSession, names: readonly string[]): Promise<AwsFacts> {
   const { region, zoneIds, volumeIds } = session.access;
   const vpcs = await readVpcs(session);

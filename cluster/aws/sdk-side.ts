@@ -1,4 +1,4 @@
-/** The AWS side by the SDK. */
+/** Implements `AwsSide` with the AWS SDK. */
 import {
   CreateOrUpdateTagsCommand,
   DeleteTagsCommand,
@@ -29,12 +29,12 @@ import { readGroups, readInstances, readVolumes } from "./workers.ts";
 import { readRecords } from "./zones.ts";
 
 /** The API reference names no limit. cloud-provider-aws sends this many (aws_loadbalancer.go, defaultDeregisterTargetsChunkSize). */
-const TARGETS_A_CALL = 100;
+const TARGETS_PER_CALL = 100;
 
 export class SdkSide implements AwsSide {
   readonly access: AwsAccess;
   readonly #session: AwsSession;
-  /** VPCs do not come and go while a command runs. */
+  /** Cached, because no VPC is created or deleted while a command runs. */
   #vpcIds: Promise<readonly string[]> | undefined;
 
   constructor(access: AwsAccess, signal: AbortSignal) {
@@ -147,7 +147,7 @@ export class SdkSide implements AwsSide {
   async #ids(): Promise<readonly string[]> {
     this.#vpcIds ??= readVpcs(this.#session).then((vpcs: readonly VpcFacts[]) => vpcs.map(({ id }) => id));
     return await this.#vpcIds.catch((error: unknown) => {
-      // Asked again next time: AWS may have been away for a moment.
+      // Do not cache a failure, which may be transient.
       if (error instanceof AwsError) this.#vpcIds = undefined;
       throw error;
     });
@@ -155,6 +155,6 @@ export class SdkSide implements AwsSide {
 }
 
 const batches = <T>(all: readonly T[]): T[][] =>
-  Array.from({ length: Math.ceil(all.length / TARGETS_A_CALL) }, (_, index) =>
-    all.slice(index * TARGETS_A_CALL, (index + 1) * TARGETS_A_CALL),
+  Array.from({ length: Math.ceil(all.length / TARGETS_PER_CALL) }, (_, index) =>
+    all.slice(index * TARGETS_PER_CALL, (index + 1) * TARGETS_PER_CALL),
   );

@@ -1,4 +1,4 @@
-/** One SDK client a service, and the one way in which calls are made: with a time limit, retries, and errors that name the call. */
+/** One SDK client for each service. All calls get a timeout, retries, and errors that name the call. */
 import { AutoScalingClient } from "@aws-sdk/client-auto-scaling";
 import { CloudWatchClient } from "@aws-sdk/client-cloudwatch";
 import { EC2Client } from "@aws-sdk/client-ec2";
@@ -7,7 +7,7 @@ import { Route53Client } from "@aws-sdk/client-route-53";
 import type { AwsAccess } from "./access.ts";
 import { awsError } from "./error.ts";
 
-/** Above the SDK's 3: a read of a large account makes a hundred calls, and each group's limit is small. */
+/** Higher than the SDK's 3, because reading a large account takes a hundred calls and each API group's rate limit is low. */
 const ATTEMPTS = 6;
 const CONNECT_MS = 5_000;
 const ANSWER_MS = 20_000;
@@ -16,12 +16,12 @@ export interface CallOptions {
   readonly abortSignal: AbortSignal;
 }
 
-/** Of every SDK client. */
 export const clientSettings = ({ region, endpoint }: AwsAccess) => ({
   region,
   ...(endpoint === undefined ? {} : { endpoint }),
   maxAttempts: ATTEMPTS,
-  // Without the last one a call that gets no answer is told in a log and waited for, by EC2's client for 15 minutes at each attempt.
+  // Without `throwOnRequestTimeout` the SDK only logs a timeout and keeps waiting. EC2's client waits 15 minutes per
+  // attempt.
   requestHandler: { connectionTimeout: CONNECT_MS, requestTimeout: ANSWER_MS, throwOnRequestTimeout: true },
 });
 
@@ -29,7 +29,7 @@ export class AwsSession {
   readonly access: AwsAccess;
   readonly ec2: EC2Client;
   readonly autoScaling: AutoScalingClient;
-  /** Sends each call once, for what must not be done twice: an answer that was lost is no reason to ask again. */
+  /** Never retries. It sends the calls that are not idempotent, because a call may succeed although its response is lost. */
   readonly autoScalingOnce: AutoScalingClient;
   readonly elb: ElasticLoadBalancingV2Client;
   readonly route53: Route53Client;
@@ -49,7 +49,7 @@ export class AwsSession {
   }
 
   /**
-   * @param action  as IAM policies name the call
+   * @param action  the call's IAM action
    * @throws AwsError; the signal's reason when it fires
    */
   async call<T>(action: string, send: (options: CallOptions) => Promise<T>): Promise<T> {
@@ -81,5 +81,19 @@ export class AwsSession {
       this.cloudWatch,
     ])
       client.destroy();
+  }
+}
+
+/** Runs `work` in a new session and closes it afterwards. */
+export async function inSession<T>(
+  access: AwsAccess,
+  signal: AbortSignal,
+  work: (session: AwsSession) => Promise<T>,
+): Promise<T> {
+  const session = new AwsSession(access, signal);
+  try {
+    return await work(session);
+  } finally {
+    session.close();
   }
 }

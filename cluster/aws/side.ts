@@ -1,7 +1,4 @@
-/**
- * The AWS side of a cluster as a command works with it: what it looks at again and again, and the few things it changes.
- * An interface, so that commands can be tried without an account; `openAws` gives the real one.
- */
+/** The AWS reads and changes that commands use. Tests fake this interface, and `openAws` returns the real implementation. */
 import type {
   AwsFacts,
   EbsVolumeFacts,
@@ -19,45 +16,39 @@ export interface AwsSide extends AwsActions {
   readonly access: AwsAccess;
   /** Everything except DNS records. */
   facts(): Promise<AwsFacts>;
-  /** In the VPCs of `access`, not terminated. */
+  /** The instances in the VPCs of `access`, except terminated ones. */
   instances(): Promise<readonly InstanceFacts[]>;
-  /** With the cluster's tag. */
+  /** The Auto Scaling groups with the cluster's tag. */
   groups(): Promise<readonly GroupFacts[]>;
-  /** All of the VPCs, with their targets' health: one call or two for each of them. */
+  /** All target groups of the VPCs, with target health. Each costs up to two calls. */
   targetGroups(): Promise<readonly TargetGroupFacts[]>;
-  /** Of one target group, with their health. */
+  /** The targets of one target group, with their health. */
   targets(arn: string): Promise<readonly TargetFacts[]>;
   loadBalancers(): Promise<readonly LoadBalancerFacts[]>;
   /** The records of these names and of their CNAME targets. */
   records(names: readonly string[]): Promise<readonly RecordFacts[]>;
-  /** Those of `access`. */
+  /** The volumes that `access` names. */
   volumes(): Promise<readonly EbsVolumeFacts[]>;
   close(): void;
 }
 
-/** As the target group lists it: one that is not listed in just this way is passed over by AWS without a word. */
+/** Must match the target group's listing exactly, or AWS silently ignores the target. */
 export type TargetRef = Pick<TargetFacts, "id" | "port">;
 
-/** Each may be asked for again, but `terminate`: what is done already stays done. */
+/** All actions except `terminate` are idempotent. */
 export interface AwsActions {
-  /** Stops new connections to the targets; open ones go on for the deregistration delay. Skips a target or group that is gone. */
+  /** Stops new connections to the targets; open ones continue for the deregistration delay. Skips a target or group that is gone. */
   deregister(targetGroupArn: string, targets: readonly TargetRef[]): Promise<void>;
-  /** On the target group's own port. */
+  /** Registers the instances on the target group's default port. */
   register(targetGroupArn: string, instanceIds: readonly string[]): Promise<void>;
   /**
-   * Ends an instance by its group, and takes one off the group's desired size, so that no other is started for it. Asked
-   * for twice it takes off two, and the group ends an instance that nobody has drained: look at its lifecycle first.
+   * Terminates an instance and decrements its Auto Scaling group's desired capacity, so that it is not replaced. Check its
+   * lifecycle state first: a second call decrements again, and the group then terminates an undrained instance.
    */
   terminate(instanceId: string): Promise<void>;
   suspend(group: string, processes: readonly string[]): Promise<void>;
   /** Sets a tag on the group only, not on its instances. A null value removes the tag. */
   tagGroup(group: string, key: string, value: string | null): Promise<void>;
-  /** Sets the group's desired size: it starts what is missing. */
+  /** Sets the group's desired capacity. The group launches the missing instances. */
   resize(group: string, instances: number): Promise<void>;
-}
-
-/** The SDK is loaded here, not before: it costs every command a third of a second. */
-export async function openAws(access: AwsAccess, signal: AbortSignal): Promise<AwsSide> {
-  const { SdkSide } = await import("./sdk-side.ts");
-  return new SdkSide(access, signal);
 }

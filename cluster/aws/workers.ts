@@ -1,4 +1,4 @@
-/** Reads of EC2 and Auto Scaling: the instances in the VPCs, single volumes, and the groups of the cluster. */
+/** Reads instances, EBS volumes and Auto Scaling groups. */
 import { paginateDescribeAutoScalingGroups } from "@aws-sdk/client-auto-scaling";
 import { paginateDescribeInstances, paginateDescribeVolumes } from "@aws-sdk/client-ec2";
 import type { EbsVolumeFacts, GroupFacts, InstanceFacts } from "../../analysis/aws.ts";
@@ -8,11 +8,11 @@ import { ofVpcs } from "./network.ts";
 import type { AwsSession } from "./session.ts";
 
 const NOT_TERMINATED = ["pending", "running", "shutting-down", "stopping", "stopped"];
-/** Largest page that Auto Scaling gives; EC2 gives up to 1000. */
-const GROUPS_A_PAGE = 100;
-const INSTANCES_A_PAGE = 500;
+/** Auto Scaling's maximum. EC2 allows up to 1000. */
+const GROUPS_PER_PAGE = 100;
+const INSTANCES_PER_PAGE = 500;
 
-/** All instances of the VPCs, whatever their tags: which of them are the cluster's is for the analysis to say. */
+/** Reads all instances of the VPCs regardless of tags. The analysis decides which belong to the cluster. */
 export async function readInstances(
   session: AwsSession,
   vpcIds: readonly string[],
@@ -20,7 +20,7 @@ export async function readInstances(
   if (vpcIds.length === 0) return [];
   const pages = await session.pages("ec2:DescribeInstances", (options) =>
     paginateDescribeInstances(
-      { client: session.ec2, pageSize: INSTANCES_A_PAGE },
+      { client: session.ec2, pageSize: INSTANCES_PER_PAGE },
       { Filters: [ofVpcs(vpcIds), { Name: "instance-state-name", Values: NOT_TERMINATED }] },
       options,
     ),
@@ -30,7 +30,7 @@ export async function readInstances(
   );
 }
 
-/** By a filter: asked for by its id, one that is not there would be an error. */
+/** Uses a filter, because requesting a missing volume by id is an error. */
 export async function readVolumes(session: AwsSession, ids: readonly string[]): Promise<EbsVolumeFacts[]> {
   if (ids.length === 0) return [];
   const pages = await session.pages("ec2:DescribeVolumes", (options) =>
@@ -43,11 +43,11 @@ export async function readVolumes(session: AwsSession, ids: readonly string[]): 
   return pages.flatMap(({ Volumes = [] }) => Volumes.map(volumeFacts));
 }
 
-/** Those with the cluster's tag. */
+/** Reads the Auto Scaling groups with the cluster's tag. */
 export async function readGroups(session: AwsSession): Promise<GroupFacts[]> {
   const pages = await session.pages("autoscaling:DescribeAutoScalingGroups", (options) =>
     paginateDescribeAutoScalingGroups(
-      { client: session.autoScaling, pageSize: GROUPS_A_PAGE },
+      { client: session.autoScaling, pageSize: GROUPS_PER_PAGE },
       { Filters: [{ Name: `tag:${CLUSTER_TAG}`, Values: [session.access.clusterTag] }] },
       options,
     ),

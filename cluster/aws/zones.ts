@@ -5,7 +5,8 @@
  */
 import { ListResourceRecordSetsCommand, type ListResourceRecordSetsRequest } from "@aws-sdk/client-route-53";
 import type { RecordFacts } from "../../analysis/aws.ts";
-import { plainName, recordFacts } from "./facts.ts";
+import { plainName } from "../../analysis/support/hosts.ts";
+import { recordFacts } from "./facts.ts";
 import type { AwsSession } from "./session.ts";
 
 /** Returns the records of these names, and of the names in the same zone that their CNAME records point to. */

@@ -1,9 +1,9 @@
-/** etcd through the Talos API, where people have no certificate for etcd itself. An endpoint is a machine's address. */
+/** Reads etcd through the Talos API, for users without an etcd client certificate. Endpoints are machine addresses. */
 import type { EtcdEndpointStatus, ListedMember } from "./output.ts";
 import { parseEtcdStatus, parseMembers } from "../talos/output.ts";
 import { TalosError, type Talosctl } from "../talos/talosctl.ts";
 
-/** Of the machines that answer; each is asked by itself. Throws what the first one said, where none does. */
+/** Queries each machine separately and omits those that fail. Throws the first error if all fail. */
 export async function statusByTalos(
   talos: Talosctl,
   endpoints: readonly string[],
@@ -11,10 +11,10 @@ export async function statusByTalos(
   const answers = await Promise.allSettled(
     endpoints.map(async (endpoint) => {
       const [status, { running }] = await Promise.all([
-        talos.run(["etcd", "status"], endpoint, LOOK_SECONDS),
+        talos.run(["etcd", "status"], endpoint, READ_SECONDS),
         talos.configs(endpoint),
       ]);
-      // Without its id the member would look like one of another cluster.
+      // Without the cluster id, the member would seem to belong to another cluster.
       if (running === null) throw new TalosError(`${endpoint} did not return its machine config`);
       return parseEtcdStatus(status, endpoint, running.clusterId);
     }),
@@ -25,17 +25,17 @@ export async function statusByTalos(
   return found;
 }
 
-const LOOK_SECONDS = 20;
+const READ_SECONDS = 20;
 
-/** As the first of these machines that says anything has it. */
+/** Returns the member list from the first machine that answers. */
 export async function membersByTalos(
   talos: Talosctl,
   endpoints: readonly string[],
 ): Promise<readonly ListedMember[]> {
-  let failed: unknown = new Error("no machine of the control plane is known");
+  let failed: unknown = new Error("no control plane machine is known");
   for (const endpoint of endpoints) {
     try {
-      return parseMembers(await talos.run(["etcd", "members"], endpoint, LOOK_SECONDS));
+      return parseMembers(await talos.run(["etcd", "members"], endpoint, READ_SECONDS));
     } catch (error) {
       failed = error;
     }

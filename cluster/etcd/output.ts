@@ -1,8 +1,8 @@
-/** What etcdctl prints with `-w json`, read into facts. Ids are in hexadecimal, as in etcd's own tables. */
+/** Parses the output of `etcdctl -w json`. Ids are hexadecimal, as in etcd's tables. */
 import { z } from "zod";
-import type { Member } from "../../analysis/etcd/quorum.ts";
+import type { Member } from "../../analysis/etcd/facts.ts";
 
-/** Ids are unsigned 64-bit integers, which JSON.parse would round: long numbers become texts, such as `0x8e9e05c52164694d`. */
+/** Turns long numbers into strings such as `0x8e9e05c52164694d`, because JSON.parse would round unsigned 64-bit ids. */
 export function hexIds(json: string): string {
   return json.replace(
     /([:[,]\s*)(\d{16,})(?=\s*[,}\]])/g,
@@ -10,13 +10,13 @@ export function hexIds(json: string): string {
   );
 }
 
-/** A number where it was small enough to stay one; without `0x` as `--hex` prints it. */
+/** A small id stays a number. `--hex` prints ids without `0x`. */
 const PrintedId = z.union([z.string().regex(/^(0x)?[0-9a-f]{1,16}$/), z.int().nonnegative()]);
 const plainId = (id: z.output<typeof PrintedId>): string =>
   typeof id === "number" ? id.toString(16) : id.replace(/^0x/, "");
 const Id = PrintedId.transform(plainId);
 
-/** `etcdctl endpoint status`, with `--cluster` or without: what does not answer is left out. */
+/** `etcdctl endpoint status`, with or without `--cluster`. It omits endpoints that do not answer. */
 export const EndpointStatuses = z.array(
   z.object({
     Endpoint: z.string(),
@@ -59,7 +59,7 @@ export const statusFacts = (statuses: z.output<typeof EndpointStatuses>): EtcdEn
     errors: Status.errors ?? [],
   }));
 
-/** Throws where the text is none. */
+/** Throws if the text is malformed. */
 export const parseEndpointStatus = (text: string): EtcdEndpointStatus[] =>
   statusFacts(EndpointStatuses.parse(JSON.parse(hexIds(text))));
 
@@ -70,7 +70,7 @@ export const MemberList = z.object({
     z
       .object({
         ID: PrintedId,
-        /** Empty: it was added and has never started. */
+        /** Empty if the member was added but has never started. */
         name: z.string().default(""),
         peerURLs: z.array(z.string()).default([]),
         clientURLs: z.array(z.string()).nullish(),
@@ -79,7 +79,7 @@ export const MemberList = z.object({
       .transform(({ ID, isLearner, ...member }) => ({
         ...member,
         id: plainId(ID),
-        // Left out where it is false; but by `--hex` always. Source: etcdctl, printer_json.go.
+        // etcdctl omits the field if it is false, and always with `--hex` (etcdctl, printer_json.go).
         isLearner: isLearner ?? (typeof ID === "string" && !ID.startsWith("0x") ? undefined : false),
       })),
   ),
@@ -87,14 +87,17 @@ export const MemberList = z.object({
 
 export type ListedMember = z.output<typeof MemberList>["members"][number];
 
-/** One that has never started has no name yet: its host stands in, as people know it by that. */
+/** A member that has never started has no name, so its host is shown instead. */
 function memberName({ id, name, peerURLs }: ListedMember): string {
   if (name !== "") return name;
   const [peer = ""] = peerURLs;
   return URL.canParse(peer) ? new URL(peer).hostname : id;
 }
 
-/** By id. Names need not differ: without `--name` every member is `default`, and a machine that was made anew has the old one's. */
+/**
+ * Maps ids to unique display names. etcd's names can repeat: without `--name` every member is `default`, and a rebuilt
+ * machine reuses its old name.
+ */
 export function memberNames(members: readonly ListedMember[]): ReadonlyMap<string, string> {
   const names = members.map(memberName);
   return new Map(
@@ -105,7 +108,7 @@ export function memberNames(members: readonly ListedMember[]): ReadonlyMap<strin
   );
 }
 
-/** @param statuses  of every endpoint that answered: who is not among them is not healthy */
+/** @param statuses  from every endpoint that answered; a member without a status is unhealthy */
 export const memberFacts = (
   members: readonly ListedMember[],
   statuses: readonly EtcdEndpointStatus[],
@@ -123,7 +126,7 @@ export const memberFacts = (
   });
 };
 
-/** `etcdctl endpoint health`, which lists those that do not answer too. */
+/** `etcdctl endpoint health`, which also lists endpoints that do not answer. */
 export const EndpointHealths = z.array(
   z.object({ endpoint: z.string(), health: z.boolean(), error: z.string().optional() }),
 );

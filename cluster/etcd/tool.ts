@@ -1,9 +1,10 @@
-/** etcd by its own tools, `etcdctl` and `etcdutl`, with the addresses and certificates of the config. */
+/** Runs `etcdctl` and `etcdutl` with the configured endpoints and certificates. */
 import { endpointsNow } from "../../analysis/etcd/urls.ts";
 import type { World } from "../../analysis/world.ts";
-import type { Member } from "../../analysis/etcd/quorum.ts";
+import type { Member } from "../../analysis/etcd/facts.ts";
 import { AwsAccess } from "../aws/access.ts";
-import { openAws, type AwsSide } from "../aws/side.ts";
+import { openAws } from "../aws/open.ts";
+import type { AwsSide } from "../aws/side.ts";
 import { ConnectError, expandHome } from "../connect.ts";
 import {
   hexIds,
@@ -24,25 +25,25 @@ export const EtcdAccess = z.strictObject({
   cert: z.string().optional(),
   key: z.string().optional(),
   /**
-   * Members whose machines come and go: each is the running instance of an Auto Scaling group, and reached at its private
-   * address at the moment of asking. `endpoints` that are names are kept instead: a name follows its member by itself.
+   * Set if the members' machines get replaced. Each member is reached at the current private address of its Auto Scaling
+   * group's running instance. `endpoints` that are DNS names are kept instead, because a name follows its member.
    */
   members: z
     .strictObject({
       aws: AwsAccess,
-      /** One a member. */
+      /** One Auto Scaling group for each member. */
       groups: z.array(z.string()).min(1),
       scheme: z.enum(["http", "https"]),
       port: z.number().int().min(1).max(65_535),
     })
     .optional(),
-  /** Members on Talos machines, reached by `talosctl`; `endpoints` are the machines' addresses then. */
+  /** Set if the members are reached through `talosctl`. `endpoints` are then the machines' addresses. */
   talos: TalosAccess.optional(),
 });
 export type EtcdAccess = z.output<typeof EtcdAccess>;
 
 export interface EtcdToolOptions extends Omit<ProcessOptions, "timeoutSeconds"> {
-  /** For who has it open already. Default: opened for each look. */
+  /** An open connection to reuse. By default each lookup opens a new one. */
   readonly aws?: Pick<AwsSide, "instances">;
 }
 
@@ -59,7 +60,7 @@ export class EtcdTool {
     this.#talos = access.talos === undefined ? undefined : new Talosctl(access.talos, options);
   }
 
-  /** Where the members are now. Throws AwsError where that cannot be asked, Error where none of their machines runs. */
+  /** The members' current endpoints. Throws AwsError if the lookup fails, and Error if no instance is running. */
   async endpoints(): Promise<readonly string[]> {
     const { endpoints, members } = this.#access;
     if (members === undefined) return endpoints;
@@ -69,7 +70,8 @@ export class EtcdTool {
       addresses: running.filter((one) => one.group === group).map(({ privateIp }) => privateIp),
     }));
     const now = endpointsNow({ ...members, endpoints, groups });
-    if (now.length === 0) throw new Error(`no instance runs in the groups ${members.groups.join(", ")}`);
+    if (now.length === 0)
+      throw new Error(`no instance is running in the Auto Scaling groups ${members.groups.join(", ")}`);
     return now;
   }
 
@@ -86,17 +88,17 @@ export class EtcdTool {
     ]);
   }
 
-  /** Runs etcdutl, which works on files alone. */
+  /** Runs etcdutl, which works only on files. */
   async utl(args: readonly string[]): Promise<string> {
     return await this.#run(["etcdutl", ...args]);
   }
 
-  /** Of etcdutl; null where it does not say. */
+  /** Returns null if etcdutl prints no version. */
   async utlVersion(): Promise<string | null> {
     return /^etcdutl version: (\S+)/m.exec(await this.utl(["version"]))?.[1] ?? null;
   }
 
-  /** Of every endpoint that answers; each is asked by itself, so that a dead one hides no other. */
+  /** The status of every endpoint that answers. Each is queried separately, so that a dead one does not hide the others. */
   async status(): Promise<EtcdEndpointStatus[]> {
     if (this.#talos !== undefined) return await statusByTalos(this.#talos, await this.endpoints());
     const answers = await Promise.allSettled(
@@ -108,13 +110,13 @@ export class EtcdTool {
     return texts.flatMap((text) => parseEndpointStatus(text));
   }
 
-  /** A snapshot of one member into a file. */
+  /** Saves a snapshot of one member. */
   async save(file: string, endpoint: string): Promise<void> {
     if (this.#talos === undefined) await this.ctl(["snapshot", "save", file], [endpoint]);
     else await this.#talos.run(["etcd", "snapshot", file], endpoint, LIMIT_SECONDS);
   }
 
-  /** As etcd lists them, asked at endpoints that answer: it takes a leader to say. */
+  /** Lists the members. This needs a leader, and endpoints that answer. */
   async list(endpoints?: readonly string[]): Promise<readonly ListedMember[]> {
     if (this.#talos !== undefined)
       return await membersByTalos(this.#talos, endpoints ?? (await this.endpoints()));
@@ -122,17 +124,17 @@ export class EtcdTool {
     return MemberList.parse(JSON.parse(hexIds(text))).members;
   }
 
-  /** The list, with what each says of itself. */
+  /** Combines the member list with each member's status. */
   async members(status: readonly EtcdEndpointStatus[]): Promise<readonly Member[]> {
     return memberFacts(await this.list(status.map(({ endpoint }) => endpoint)), status);
   }
 
-  /** @param endpoint  the leader's own: no other can hand over */
+  /** @param endpoint  the leader's endpoint, because only the leader can transfer leadership */
   async moveLeader(endpoint: string, to: string): Promise<void> {
     await this.ctl(["move-leader", to], [endpoint]);
   }
 
-  /** Has all members reach one of them at other URLs from now on. */
+  /** Changes the URLs at which the other members reach this one. */
   async movePeer(id: string, urls: readonly string[], endpoints: readonly string[]): Promise<void> {
     await this.ctl(["member", "update", id, `--peer-urls=${urls.join(",")}`], endpoints);
   }
@@ -152,12 +154,12 @@ export class EtcdTool {
     const env = { ...this.#options.env, ...unsetShadowed(argv) };
     const result = await runProcess(argv, { ...this.#options, env, timeoutSeconds: LIMIT_SECONDS });
     if (result.code !== 0) {
-      const said = [result.stderr, result.stdout].filter((text) => text !== "").join("\n");
+      const output = [result.stderr, result.stdout].filter((text) => text !== "").join("\n");
       throw new Error(
         `${argv[0] ?? ""} ${argv
           .filter((one) => !one.startsWith("--"))
           .slice(1)
-          .join(" ")} failed (exit ${result.code}): ${said}`,
+          .join(" ")} failed (exit ${result.code}): ${output}`,
       );
     }
     return result.stdout;
@@ -174,17 +176,17 @@ function unsetShadowed(argv: readonly string[]): Record<string, undefined> {
   );
 }
 
-/** No endpoint answers: judged as all of them silent, which the conditions say better than an error would. */
+/** Returns empty lists if no endpoint answers, because the conditions explain that better than an error would. */
 export async function readEtcd(
   tool: Pick<EtcdTool, "status" | "members">,
   withMembers: boolean,
 ): Promise<Pick<World, "etcd" | "members">> {
-  const silent = (error: unknown): never[] => {
-    // AWS, which says where the members are, is away: that is no word on them.
+  const noAnswers = (error: unknown): never[] => {
+    // A failed address lookup in AWS says nothing about the members' health.
     if (error instanceof ConnectError) throw error;
     return [];
   };
-  const etcd = await tool.status().catch(silent);
+  const etcd = await tool.status().catch(noAnswers);
   if (!withMembers) return { etcd };
-  return { etcd, members: etcd.length === 0 ? [] : await tool.members(etcd).catch(silent) };
+  return { etcd, members: etcd.length === 0 ? [] : await tool.members(etcd).catch(noAnswers) };
 }

@@ -94,7 +94,7 @@ export class ConfigDocuments {
   constructor(text: string) {
     this.all = readTalosYaml(text).map((value, index) => parsed(Head, value, `document ${index + 1}`));
     const [main] = this.of("v1alpha1");
-    if (main === undefined) throw new Error("is no machine config: it has no v1alpha1 document");
+    if (main === undefined) throw new Error("is not a machine config: it has no v1alpha1 document");
     this.main = main;
   }
 
@@ -110,6 +110,6 @@ function parsed<Schema extends z.ZodType>(schema: Schema, value: unknown, name: 
   if (result.success) return result.data;
   const paths = result.error.issues.map(({ path }) => path.join(".") || "its top level");
   throw new Error(
-    `is no machine config: ${name} has a missing or wrongly typed value at ${paths.join(", ")}`,
+    `is not a machine config: ${name} has a missing or wrongly typed value at ${paths.join(", ")}`,
   );
 }

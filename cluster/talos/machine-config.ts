@@ -1,11 +1,12 @@
 /**
  * Reads Talos machine configs into facts. A config holds every key of the cluster, so only fingerprints of keys leave this file.
- * Paths of sources are in siderolabs/talos.
+ * Source paths refer to siderolabs/talos.
  */
 import { createHash, createHmac, randomBytes } from "node:crypto";
 import { z } from "zod";
 import type { EncryptedDisk, MachineConfigFacts, MachineFacts } from "../../analysis/server/facts.ts";
 import { ETCD_URL_ARGS } from "../../analysis/server/own-addresses.ts";
+import { isObject } from "../../analysis/support/json.ts";
 import { ConfigDocuments, type DocumentOf } from "./machine-config-documents.ts";
 import { parseResources } from "./output.ts";
 
@@ -31,18 +32,19 @@ export function parseMachineConfigResources(json: string): MachineConfigs {
   return { running, persistent: active?.version === 1 ? running : null, savedSinceBoot: false };
 }
 
-/** @throws Error if the text is no machine config. The message has none of its values. */
+/** @throws Error if the text is not a machine config. The message contains none of its values. */
 export function parseMachineConfig(text: string): MachineConfigFacts {
   const documents = new ConfigDocuments(text);
   const { machine, cluster } = documents.main;
   const endpoint = documents.of("KubeClusterConfig")[0]?.endpoint ?? cluster?.controlPlane?.endpoint;
   if (endpoint === undefined)
     throw new Error(
-      "is no machine config: it has neither cluster.controlPlane.endpoint nor a KubeClusterConfig",
+      "is not a machine config: it has neither cluster.controlPlane.endpoint nor a KubeClusterConfig",
     );
   // Only discovery needs a cluster id (v1alpha1_validation.go). Without one, the CA identifies the cluster.
   const id = documents.of("DiscoveryIdentityConfig")[0]?.clusterID ?? cluster?.id ?? machine.ca?.crt;
-  if (id === undefined) throw new Error("is no machine config: it has neither cluster.id nor machine.ca.crt");
+  if (id === undefined)
+    throw new Error("is not a machine config: it has neither cluster.id nor machine.ca.crt");
   const args = (name: string): string[] => {
     const given = [cluster?.apiServer?.extraArgs?.[name] ?? []].flat();
     // The default is the endpoint (controllers/k8s/control_plane_static_pod.go).
@@ -173,8 +175,7 @@ const shared = ({ all }: ConfigDocuments): Record<string, string> =>
  */
 function leaves(value: unknown, path: string): [string, string][] {
   if (value === undefined || value === null || value === "") return [];
-  if (typeof value === "object" && !Array.isArray(value))
-    return Object.entries(value).flatMap(([key, part]) => leaves(part, `${path}.${key}`));
+  if (isObject(value)) return Object.entries(value).flatMap(([key, part]) => leaves(part, `${path}.${key}`));
   const items: unknown[] = [value].flat();
   return items.length === 0 ? [] : [[path, fingerprint(items)]];
 }
@@ -187,7 +188,5 @@ const fingerprint = (value: unknown): string =>
 
 const canonical = (value: unknown): string =>
   JSON.stringify(value, (_, part: unknown) =>
-    typeof part === "object" && part !== null && !Array.isArray(part)
-      ? Object.fromEntries(Object.entries(part).sort(([a], [b]) => (a < b ? -1 : 1)))
-      : part,
+    isObject(part) ? Object.fromEntries(Object.entries(part).sort(([a], [b]) => (a < b ? -1 : 1))) : part,
   );

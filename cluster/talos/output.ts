@@ -1,9 +1,9 @@
-/** What `talosctl` prints, read into facts. Formats: siderolabs/talos v1.13, cmd/talosctl/cmd/talos/{version,etcd,mounts}.go. */
+/** Parses the output of `talosctl`. Formats: siderolabs/talos v1.13, cmd/talosctl/cmd/talos/{version,etcd,mounts}.go. */
 import { z } from "zod";
 import type { MountFacts } from "../../analysis/server/facts.ts";
 import type { EtcdEndpointStatus, ListedMember } from "../etcd/output.ts";
 
-/** Tags of `talosctl version`: its own, and that of the machine that answered. */
+/** Reads the client's and the machine's release tags from `talosctl version`. */
 export function parseVersions(text: string): {
   readonly client: string | null;
   readonly server: string | null;
@@ -14,7 +14,7 @@ export function parseVersions(text: string): {
 }
 
 /**
- * Rows of a table of `talosctl`, by the names in its header. Columns are at least three blanks apart and begin where their names do.
+ * Returns rows keyed by column name. Columns are at least three spaces apart and aligned with their headers.
  * @throws Error when there is no header
  */
 export function parseTable(text: string): readonly Readonly<Record<string, string>>[] {
@@ -46,12 +46,12 @@ export const parseMembers = (text: string): ListedMember[] =>
     isLearner: cell(row, "LEARNER") === "true",
   }));
 
-/** Ids as etcd's own tools print them: without leading zeros. */
+/** Strips leading zeros, as etcd's tools do. */
 const plainId = (id: string): string => id.replace(/^0+(?=.)/, "");
 
 /**
  * `talosctl etcd status` of one machine.
- * @param clusterId  of the Talos cluster: etcd's own is not among what it prints
+ * @param clusterId  the Talos cluster's id, because the output lacks etcd's
  */
 export function parseEtcdStatus(text: string, endpoint: string, clusterId: string): EtcdEndpointStatus[] {
   return parseTable(text).map((row) => {
@@ -78,7 +78,7 @@ const UNITS = ["B", "kB", "MB", "GB", "TB"] as const;
 function parseSize(text: string): number {
   const [, amount = "", unit = ""] = /^([\d.]+) ?(\w+)$/.exec(text) ?? [];
   const power = UNITS.findIndex((one) => one === unit);
-  if (power === -1) throw new Error(`'${text}' is no size`);
+  if (power === -1) throw new Error(`'${text}' is not a size`);
   return Number(amount) * 1_000 ** power;
 }
 

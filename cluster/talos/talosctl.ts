@@ -1,35 +1,44 @@
-/** Talos machines by their own tool, `talosctl`: one call, one machine. */
+/** Runs `talosctl` against one machine at a time. */
 import { readFile } from "node:fs/promises";
 import { z } from "zod";
+import { defineRule } from "../../analysis/finding.ts";
 import { hasUnlockedKey } from "../../analysis/server/encryption.ts";
 import type { MachineConfigFacts, MachineFacts, TalosFacts } from "../../analysis/server/facts.ts";
+import { errorText } from "../../analysis/support/text.ts";
 import { ConnectError, expandHome } from "../connect.ts";
 import type { MachineConfigs } from "./machine-config.ts";
 import { parseMounts, parseVersions } from "./output.ts";
 import { parseOpenedDisks } from "./volume-status.ts";
 import { ProcessError, runProcess, type ProcessOptions, type ProcessResult } from "../process.ts";
 
+const TALOS_UNREAD = defineRule({
+  code: "TALOS-UNREAD",
+  severity: "refuse",
+  rule: "the plan needs talosctl and a machine's complete config before it changes that machine or joins it to the cluster",
+  repair: "put the talosctl of the cluster's release on PATH",
+});
+
 export const TalosAccess = z.strictObject({
-  /** The talosconfig, and its context. */
+  /** The path of the talosconfig. */
   config: z.string(),
   context: z.string().optional(),
   /**
-   * Machines of the control plane, old and new. One that answers passes on what is asked of a worker, which itself speaks to none from
-   * outside (Talos Linux, talosctl: endpoints and nodes).
+   * The old and new control plane machines. They proxy requests to workers, which accept none from outside (Talos docs,
+   * "talosctl: endpoints and nodes").
    */
   controlPlanes: z.array(z.string()).min(1),
   workers: z.array(z.string()),
 });
 export type TalosAccess = z.output<typeof TalosAccess>;
 
-/** Loaded where it is needed: every command that knows etcd knows this file. */
+/** Loaded lazily, because every command that uses etcd imports this file. */
 const machineConfigs = async () => await import("./machine-config.ts");
 
 /** A machine that is off must not keep a gate waiting. */
-const LOOK_SECONDS = 20;
+const READ_SECONDS = 20;
 const WORK_SECONDS = 300;
 
-/** `talosctl` said no; its message has its own words. */
+/** `talosctl` failed. The message includes its output. */
 export class TalosError extends Error {
   override readonly name = "TalosError";
 }
@@ -37,15 +46,15 @@ export class TalosError extends Error {
 export class Talosctl {
   readonly #access: TalosAccess;
   readonly #options: Omit<ProcessOptions, "timeoutSeconds">;
-  /** Control plane that passed on the last question to a worker. */
-  #passes: string | undefined;
+  /** The control plane machine that last proxied a request to a worker. */
+  #lastProxy: string | undefined;
 
   constructor(access: TalosAccess, options: Omit<ProcessOptions, "timeoutSeconds">) {
     this.#access = access;
     this.#options = options;
   }
 
-  /** The whole command line, for who runs it by other means. */
+  /** The full command line, for callers that run it themselves. */
   argv(command: readonly string[], address: string, endpoint = address): string[] {
     const { config, context } = this.#access;
     return [
@@ -58,14 +67,14 @@ export class Talosctl {
     ];
   }
 
-  /** @returns its standard output. Throws TalosError with what it said, where it fails. */
+  /** Returns the standard output. Throws TalosError if the command fails. */
   async run(command: readonly string[], address: string, timeoutSeconds = WORK_SECONDS): Promise<string> {
     return checked(command, address, await this.try(command, address, timeoutSeconds)).stdout;
   }
 
   /**
-   * Whatever its exit status. A worker is asked through each control plane, until one answers: one that is off keeps whoever asks it
-   * waiting, so it is not the first to be asked again.
+   * Returns the result for any exit status. A worker is tried through each control plane machine until one succeeds. That
+   * machine goes first next time, because one that is off makes the call hang.
    */
   async try(
     command: readonly string[],
@@ -76,14 +85,16 @@ export class Talosctl {
     const ask = (endpoint: string): Promise<ProcessResult> =>
       runProcess(this.argv(command, address, endpoint), { ...this.#options, timeoutSeconds });
     if (!workers.includes(address)) return await ask(address);
-    let last: ProcessResult | ProcessError = new ProcessError("a Talos cluster without a control plane");
+    let last: ProcessResult | ProcessError = new ProcessError(
+      "the Talos cluster has no control plane machine",
+    );
     for (const endpoint of [...controlPlanes].sort((a, b) => this.#rank(a) - this.#rank(b))) {
       last = await ask(endpoint).catch((error: unknown) => {
         if (error instanceof ProcessError) return error;
         throw error;
       });
       if (last instanceof ProcessError || last.code !== 0) continue;
-      this.#passes = endpoint;
+      this.#lastProxy = endpoint;
       return last;
     }
     if (last instanceof ProcessError) throw last;
@@ -91,13 +102,13 @@ export class Talosctl {
   }
 
   #rank(endpoint: string): number {
-    return endpoint === this.#passes ? 0 : 1;
+    return endpoint === this.#lastProxy ? 0 : 1;
   }
 
-  /** Looks only: short, and null where the machine does not answer or refuses. */
+  /** A read with a short timeout. Returns null if the machine does not answer or refuses. */
   async look(command: readonly string[], address: string): Promise<string | null> {
     try {
-      return await this.run(command, address, LOOK_SECONDS);
+      return await this.run(command, address, READ_SECONDS);
     } catch (error) {
       this.#options.signal.throwIfAborted();
       if (error instanceof TalosError || (error as Error).name === "ProcessError") return null;
@@ -105,7 +116,7 @@ export class Talosctl {
     }
   }
 
-  /** A machine that waits for its first config: nobody has a certificate for it yet. */
+  /** Configures a machine in maintenance mode, for which no client certificate exists yet. */
   async firstConfig(address: string, file: string): Promise<ProcessResult> {
     const argv = ["talosctl", "apply-config", "--insecure", `--nodes=${address}`, `--file=${file}`];
     return await runProcess(argv, { ...this.#options, timeoutSeconds: WORK_SECONDS });
@@ -113,31 +124,30 @@ export class Talosctl {
 
   async client(): Promise<string> {
     const argv = ["talosctl", "version", "--client"];
-    const result = await runProcess(argv, { ...this.#options, timeoutSeconds: LOOK_SECONDS });
+    const result = await runProcess(argv, { ...this.#options, timeoutSeconds: READ_SECONDS });
     const { client } = parseVersions(checked(argv.slice(1), "", result).stdout);
-    if (client === null) throw new TalosError("talosctl does not say which release it is");
+    if (client === null) throw new TalosError("talosctl did not print its version");
     return client;
   }
 
-  /** Both configs come from one call, so they are of the same moment. They are null if the machine does not answer. */
+  /** Both configs come from one call, so they are consistent. They are null if the machine does not answer. */
   async configs(address: string): Promise<MachineConfigs> {
     const text = await this.look(["get", "machineconfig", "--output=json"], address);
     const { parseMachineConfigResources } = await machineConfigs();
     try {
       return parseMachineConfigResources(text ?? "");
     } catch (error) {
-      throw unread(
-        `config of machine ${address}`,
-        (error as Error).message,
-        "the plan reads a machine's config before it changes the machine",
-        `see talosctl --nodes ${address} get machineconfig -o yaml`,
+      throw new ConnectError(
+        TALOS_UNREAD(`config of machine ${address}`, errorText(error), {
+          repair: `see talosctl --nodes ${address} get machineconfig -o yaml`,
+        }),
       );
     }
   }
 
   async machine(address: string): Promise<MachineFacts> {
-    const said = await this.look(["version"], address);
-    const version = said === null ? null : parseVersions(said).server;
+    const output = await this.look(["version"], address);
+    const version = output === null ? null : parseVersions(output).server;
     if (version === null) return { address, version, running: null, persistent: null, mounts: null };
     const [{ running, persistent }, mounts] = await Promise.all([
       this.configs(address),
@@ -160,14 +170,14 @@ export class Talosctl {
 
 function checked(command: readonly string[], address: string, result: ProcessResult): ProcessResult {
   if (result.code === 0) return result;
-  const said = [result.stderr, result.stdout].filter((text) => text.trim() !== "").join("\n");
+  const output = [result.stderr, result.stdout].filter((text) => text.trim() !== "").join("\n");
   const what = command.filter((one) => !one.startsWith("--")).join(" ");
   throw new TalosError(
-    `talosctl ${what}${address === "" ? "" : ` on ${address}`} failed (exit ${result.code}): ${said}`,
+    `talosctl ${what}${address === "" ? "" : ` on ${address}`} failed (exit ${result.code}): ${output}`,
   );
 }
 
-/** All machines that the plan knows. Throws ConnectError where there is no `talosctl` to ask by. */
+/** Reads all machines of the plan. Throws ConnectError if `talosctl` cannot be run. */
 export async function readTalos(access: TalosAccess, signal: AbortSignal): Promise<TalosFacts> {
   const tool = new Talosctl(access, { signal });
   const [client, machines] = await Promise.all([
@@ -177,29 +187,25 @@ export async function readTalos(access: TalosAccess, signal: AbortSignal): Promi
   return { client, machines };
 }
 
-/** @throws ConnectError where the file is not there, or is no machine config */
+/** Reads the new machine's config file. Throws ConnectError if it is missing or is not a machine config. */
 export async function readCandidate(file: string, signal: AbortSignal): Promise<MachineConfigFacts> {
-  const refuse = (message: string): ConnectError =>
-    unread(
-      "cluster-migration:server.machines.new.config",
-      message,
-      "the new machine's whole config is there before it joins",
-      "make it from the old machine's own config (docs/server.md), and give its path",
-    );
+  const subject = "cluster-migration:server.machines.new.config";
+  const repair = "create it from the old machine's config (docs/server.md), and set its path";
   let text: string;
   try {
     text = await readFile(expandHome(file), "utf8");
   } catch (error) {
-    throw refuse(`'${file}' cannot be read: ${(error as NodeJS.ErrnoException).code ?? "unknown reason"}`);
+    const reason = (error as NodeJS.ErrnoException).code ?? "unknown reason";
+    throw new ConnectError(TALOS_UNREAD(subject, `'${file}' cannot be read: ${reason}`, { repair }));
   }
-  // Mode `metal` also demands an install disk, which a machine that boots from a disk image does not need (v1alpha1_validation.go).
+  // Mode `metal` also requires an install disk, which a machine that boots from a disk image does not need (v1alpha1_validation.go).
   const argv = ["talosctl", "validate", "--mode=cloud", `--config=${expandHome(file)}`];
   const { code } = await runProcess(argv, { signal, timeoutSeconds: WORK_SECONDS }).catch(noTalosctl(signal));
   try {
     const config = (await machineConfigs()).parseMachineConfig(text);
     return code === 0 ? config : { ...config, invalidFile: expandHome(file) };
   } catch (error) {
-    throw refuse(`'${file}' ${(error as Error).message}`);
+    throw new ConnectError(TALOS_UNREAD(subject, `'${file}' ${errorText(error)}`, { repair }));
   }
 }
 
@@ -207,13 +213,5 @@ const noTalosctl =
   (signal: AbortSignal) =>
   (error: unknown): never => {
     signal.throwIfAborted();
-    throw unread(
-      "talosctl",
-      (error as Error).message,
-      "machines with Talos Linux are asked by talosctl",
-      "put the talosctl of the cluster's release on PATH",
-    );
+    throw new ConnectError(TALOS_UNREAD("talosctl", errorText(error)));
   };
-
-const unread = (subject: string, message: string, rule: string, repair: string): ConnectError =>
-  new ConnectError({ code: "TALOS-UNREAD", severity: "refuse", subject, message, rule, repair });

@@ -1,6 +1,6 @@
 /**
- * Service-account tokens as pods have them: read from the machine of each pod, where the kubelet writes and renews them, and shown to
- * the API server. No token leaves this file.
+ * Reads each pod's service account tokens from its machine, where the kubelet writes and renews them, and submits them to
+ * the API server for review. No token leaves this file.
  */
 import type { V1Node, V1Pod, V1TokenReview } from "@kubernetes/client-node";
 import type { TokenFacts } from "../../analysis/server/facts.ts";
@@ -16,7 +16,7 @@ export interface PodToken extends TokenFacts {
   readonly renewsAt?: string;
 }
 
-interface TokenPlace {
+interface TokenFile {
   readonly pod: string;
   readonly node: string;
   readonly machine: string;
@@ -26,8 +26,8 @@ interface TokenPlace {
 }
 
 /**
- * @param machines  node to address of its machine
- * @returns one for each token of each running pod; of a token that cannot be read: not accepted
+ * @param machines  machine addresses by node name
+ * @returns an entry for each token of each running pod; an unreadable token counts as not accepted
  */
 export async function readTokens(
   api: Api,
@@ -40,7 +40,7 @@ export async function readTokens(
     (await api.list<V1Node>("/api/v1/nodes")).items.map(({ metadata }) => metadata?.name),
   );
   return await sideBySide(
-    items.filter(({ spec }) => nodes.has(spec?.nodeName)).flatMap((pod) => placesOf(pod, machines)),
+    items.filter(({ spec }) => nodes.has(spec?.nodeName)).flatMap((pod) => tokenFilesOf(pod, machines)),
     AT_ONCE,
     async ({ pod, node, machine, file, audience, seconds }) => {
       const token = await talos.look(["read", file], machine);
@@ -54,8 +54,8 @@ export async function readTokens(
   );
 }
 
-/** Projected by the kubelet below its folder (Kubernetes, pkg/volume/projected). */
-function placesOf(pod: V1Pod, machines: Readonly<Record<string, string>>): TokenPlace[] {
+/** The kubelet projects tokens under its root directory (Kubernetes, pkg/volume/projected). */
+function tokenFilesOf(pod: V1Pod, machines: Readonly<Record<string, string>>): TokenFile[] {
   const { metadata, spec, status } = pod;
   const machine = machines[spec?.nodeName ?? ""];
   if (machine === undefined || status?.phase !== "Running" || metadata?.deletionTimestamp !== undefined)
@@ -78,13 +78,13 @@ function placesOf(pod: V1Pod, machines: Readonly<Record<string, string>>): Token
   );
 }
 
-/** Null for what is no JSON Web Token. */
+/** Null if the token is not a JWT. */
 export function issuerOf(token: string): string | null {
   const { iss } = claimsOf(token);
   return typeof iss === "string" ? iss : null;
 }
 
-/** Empty for what is no JSON Web Token. */
+/** Empty if the token is not a JWT. */
 export const audiencesOf = (token: string): readonly unknown[] => [claimsOf(token).aud ?? []].flat();
 
 function claimsOf(token: string): { readonly iss?: unknown; readonly aud?: unknown; readonly iat?: unknown } {

@@ -12,19 +12,19 @@ export const GoBoolean = z.stringbool({
 
 /**
  * Skips empty documents (siderolabs/talos, pkg/machinery/config/configloader/internal/decoder/decoder.go).
- * @throws Error whose message has none of the content
+ * @throws Error whose message contains none of the content
  */
 export function readTalosYaml(text: string): unknown[] {
   return parseAllDocuments(text, { schema: "failsafe", customTags: ["null"], merge: true, logLevel: "error" })
     .map((document, index): unknown => {
       const [broken] = document.errors;
       if (broken !== undefined)
-        throw new Error(`is no YAML: ${broken.code} in line ${broken.linePos?.[0].line ?? "?"}`);
+        throw new Error(`is not valid YAML: ${broken.code} in line ${broken.linePos?.[0].line ?? "?"}`);
       try {
         return document.toJS() as unknown;
       } catch {
         // The library's message names the alias, which may be an unquoted passphrase that begins with `*`.
-        throw new Error(`is no YAML: an alias in document ${index + 1} cannot be resolved`);
+        throw new Error(`is not valid YAML: an alias in document ${index + 1} cannot be resolved`);
       }
     })
     .filter((value) => value !== null);

@@ -1,37 +1,37 @@
-/** Which ids of AWS the config has to name, so that stage `baseline` takes over what exists and makes nothing a second time. */
+/** Finds the AWS ids that the config needs, so that stage `baseline` adopts existing resources instead of duplicating them. */
 import { stringify } from "yaml";
 import type { DeclaredResource } from "../../analysis/adoption/declared.ts";
 import type { Judged } from "../../analysis/recovery/verdict.ts";
 import { search, type Find } from "./search.ts";
 
-export interface AdoptParts {
+export interface AdoptOptions {
   readonly declared: readonly DeclaredResource[];
-  /** `vpc.adopt` as it is: what a person wrote there stays. */
+  /** The current `vpc.adopt`. Its entries are kept. */
   readonly adopt: Readonly<Record<string, string>>;
   readonly find: Find;
-  /** Writes what was found into the stack's config; null: it is only shown. */
+  /** Writes the ids to the stack's config. If null, they are only printed. */
   readonly write: ((found: ReadonlyMap<string, string>) => Promise<void>) | null;
-  /** What was asked for. */
+  /** Prints the result. */
   readonly print: (text: string) => void;
-  /** For people. */
+  /** Prints a message for the user. */
   readonly say: (line: string) => void;
 }
 
-/** `open`: something was not found that `baseline` must not make. */
+/** `open`: a resource that `baseline` must not create was not found. */
 export type Outcome = "complete" | "open";
 
-/** Beside what is there they harm nothing: a group's own rules and a role's own policies stay. */
-const MAY_BE_MADE = /^aws:(vpc\/securityGroup(In|E)gressRule|iam\/rolePolicy|iam\/rolePolicyAttachment):/;
+/** Adding these is harmless, because a security group keeps its existing rules and a role keeps its policies. */
+const SAFE_TO_CREATE = /^aws:(vpc\/securityGroup(In|E)gressRule|iam\/rolePolicy|iam\/rolePolicyAttachment):/;
 
 export async function adopt({
   declared,
-  adopt: told,
+  adopt: configured,
   find,
   write,
   print,
   say,
-}: AdoptParts): Promise<Outcome> {
-  const judged = await search(declared, told, find);
+}: AdoptOptions): Promise<Outcome> {
+  const judged = await search(declared, configured, find);
   const ids = new Map(
     judged.flatMap(({ create, verdict }) =>
       verdict.kind === "there" ? [[create.name, verdict.importId] as const] : [],
@@ -39,28 +39,24 @@ export async function adopt({
   );
   if (write === null) print(stringify({ adopt: Object.fromEntries(ids) }, { lineWidth: 0 }));
   else {
-    const fresh = new Map([...ids].filter(([name]) => !Object.hasOwn(told, name)));
+    const fresh = new Map([...ids].filter(([name]) => !Object.hasOwn(configured, name)));
     if (fresh.size > 0) await write(fresh);
-    say(`${fresh.size} ids were written to vpc.adopt, ${ids.size - fresh.size} were there already.`);
+    say(`Ids in vpc.adopt: ${fresh.size} written, ${ids.size - fresh.size} already set.`);
   }
-  const lacking = judged.filter(({ verdict }) => verdict.kind !== "there");
-  const made = lacking.filter(isMade);
-  const open = lacking.filter((one) => !isMade(one));
-  list(say, `${made.length} are not there, and \`up\` adds them:`, made);
-  list(
-    say,
-    `${open.length} are to be looked up by you. Do not run \`up\` before each is in vpc.adopt:`,
-    open,
-  );
+  const missing = judged.filter(({ verdict }) => verdict.kind !== "there");
+  const toCreate = missing.filter(willBeCreated);
+  const open = missing.filter((one) => !willBeCreated(one));
+  list(say, `${toCreate.length} not found, which \`up\` will create:`, toCreate);
+  list(say, `${open.length} to look up manually. Do not run \`up\` until each is in vpc.adopt:`, open);
   return open.length === 0 ? "complete" : "open";
 }
 
-const isMade = ({ create, verdict }: Judged): boolean =>
-  verdict.kind === "absent" && MAY_BE_MADE.test(create.type);
+const willBeCreated = ({ create, verdict }: Judged): boolean =>
+  verdict.kind === "absent" && SAFE_TO_CREATE.test(create.type);
 
-function list(say: AdoptParts["say"], title: string, judged: readonly Judged[]): void {
+function list(say: AdoptOptions["say"], title: string, judged: readonly Judged[]): void {
   if (judged.length === 0) return;
   say(title);
   for (const { create, verdict } of judged)
-    say(`  ${create.name}: ${verdict.kind === "undecided" ? verdict.why : "AWS has nothing like it"}`);
+    say(`  ${create.name}: ${verdict.kind === "undecided" ? verdict.why : "no match in AWS"}`);
 }

@@ -1,4 +1,4 @@
-/** `make adopt`: finds the ids of what exists in AWS, for the config's `vpc.adopt`. */
+/** `make adopt` finds the ids of existing AWS resources for `vpc.adopt`. */
 import path from "node:path";
 import { parseArgs } from "node:util";
 import { z } from "zod";
@@ -11,18 +11,18 @@ import { stopSignal } from "../runtime/stop.ts";
 import { runTool } from "../cli/tool.ts";
 import { adopt } from "./adopt.ts";
 
-const HELP = `Finds in AWS what stage \`baseline\` of plan \`vpc\` declares, and prints the ids as \`adopt\` takes them.
+const HELP = `Searches AWS for the resources that stage \`baseline\` of plan \`vpc\` declares, and prints their ids for \`vpc.adopt\`.
 
   node commands/adopt/main.ts [--stack prod] [--write]
 
-  --stack NAME         default: the stack that is selected
+  --stack NAME         default: the selected stack
   --config-file FILE   default: Pulumi.STACK.yaml
-  --write              writes them into that file; what is in \`vpc.adopt\` already stays
+  --write              write the ids to that file, keeping the existing entries of \`vpc.adopt\`
 
-Changes nothing in AWS. Exit status 0: all was found. 1: some is left for you to look up, or it failed.
+Changes nothing in AWS. Exit status 0: everything was found. 1: you must look up some ids, or the command failed.
 `;
 
-/** The program itself says what it declares: no list here could keep up with it. */
+/** The program lists its own declared resources, because a copy here would go out of date. */
 const DECLARED = path.resolve(import.meta.dirname, "../../plans/vpc/declared.ts");
 const DECLARE_SECONDS = 120;
 
@@ -44,7 +44,8 @@ async function main(values: ReturnType<typeof parse>): Promise<number> {
   const signal = stopSignal();
   const engine = new PulumiCli({ stack: values.stack, configFile: values["config-file"] }, signal);
   const config = await configOf(engine);
-  if (config.plan !== "vpc") throw new Error(`plan ${config.plan} adopts nothing: this is for plan vpc`);
+  if (config.plan !== "vpc")
+    throw new Error(`plan ${config.plan} adopts nothing; this command is for plan vpc`);
   const declared = await declaredBy(config.vpc, signal);
   const { findMade } = await import("../../cluster/aws/find/index.ts");
   const { EXISTING_FINDERS } = await import("../../cluster/aws/find/existing.ts");

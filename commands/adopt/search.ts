@@ -1,13 +1,13 @@
 /**
- * Finds in AWS what stage `baseline` declares: first what stands by itself, then what is found by it. What is not there, or fits
- * more than one resource, is left to people.
+ * Searches AWS for the resources that stage `baseline` declares, in dependency order. Missing and ambiguous resources are
+ * left to the user.
  */
 import { referencesIn, resolved, type DeclaredResource } from "../../analysis/adoption/declared.ts";
 import { withKeys } from "../../analysis/adoption/keys.ts";
 import type { PendingCreate } from "../../analysis/recovery/state.ts";
 import { judge, type Candidate, type Judged } from "../../analysis/recovery/verdict.ts";
 
-/** Pulumi name to what AWS has, or to why nobody can say. */
+/** Returns, by Pulumi name, the candidates in AWS or why the search was impossible. */
 export type Find = (
   sought: readonly {
     readonly urn: string;
@@ -17,23 +17,25 @@ export type Find = (
 ) => Promise<ReadonlyMap<string, readonly Candidate[] | string>>;
 
 /**
- * One verdict for each resource, in their order: `there`, `absent` or `undecided`.
- * @param told  Pulumi name to the id that the config gives already
+ * Returns one verdict for each resource, in order: `there`, `absent` or `undecided`.
+ * @param configured  the ids already in the config, by Pulumi name
  */
 export async function search(
   declared: readonly DeclaredResource[],
-  told: Readonly<Record<string, string>>,
+  configured: Readonly<Record<string, string>>,
   find: Find,
 ): Promise<Judged[]> {
-  const answers = new Map(Object.entries(told));
+  const answers = new Map(Object.entries(configured));
   const found = new Map<string, readonly Candidate[] | string>();
   const sought: PendingCreate[] = [];
   const verdicts = (): Judged[] => judge({ resources: [], creates: sought }, found, answers, () => null);
-  for (let open = withKeys(declared); open.length > 0;) {
+  for (let remaining = withKeys(declared); remaining.length > 0;) {
     const known = new Map(verdicts().map(({ create, verdict }) => [create.name, verdict]));
-    const next = open.filter(({ inputs }) => [...referencesIn(inputs)].every((other) => known.has(other)));
+    const next = remaining.filter(({ inputs }) =>
+      [...referencesIn(inputs)].every((other) => known.has(other)),
+    );
     if (next.length === 0)
-      throw new RangeError(`${open.map(({ name }) => name).join(", ")} wait for each other`);
+      throw new RangeError(`${remaining.map(({ name }) => name).join(", ")} depend on each other`);
     const creates = next.map(({ name, type, inputs }) => ({
       urn: name,
       name,
@@ -53,12 +55,12 @@ export async function search(
     const answered = await find(creates);
     for (const { name, inputs } of next) {
       const candidates = answered.get(name) ?? [];
-      const lacking = [...referencesIn(inputs)].filter((other) => known.get(other)?.kind !== "there");
-      const needs = typeof candidates === "string" && lacking.length > 0;
-      found.set(name, needs ? `first look up ${lacking.join(", ")}` : candidates);
+      const unresolved = [...referencesIn(inputs)].filter((other) => known.get(other)?.kind !== "there");
+      const blocked = typeof candidates === "string" && unresolved.length > 0;
+      found.set(name, blocked ? `first look up ${unresolved.join(", ")}` : candidates);
     }
     sought.push(...creates);
-    open = open.filter((one) => !next.includes(one));
+    remaining = remaining.filter((one) => !next.includes(one));
   }
   const order = new Map(declared.map(({ name }, index) => [name, index]));
   return verdicts().sort((a, b) => (order.get(a.create.name) ?? 0) - (order.get(b.create.name) ?? 0));

@@ -1,10 +1,10 @@
-/** The config of a stack, for commands that people run. */
+/** Reads a stack's config for the command-line tools. */
 import { describe } from "../../analysis/finding.ts";
 import type { AwsAccess } from "../../cluster/aws/access.ts";
 import { parseStackConfig, type StackConfig } from "../../config/stack.ts";
 import type { StackEngine } from "../../cluster/pulumi.ts";
 
-/** @throws Error with everything that is wrong with it */
+/** @throws Error that lists every problem in the config */
 export async function configOf(engine: Pick<StackEngine, "config">): Promise<StackConfig> {
   const { values, secrets } = await engine.config();
   const parsed = parseStackConfig(values, "cluster-migration", secrets);
@@ -13,13 +13,13 @@ export async function configOf(engine: Pick<StackEngine, "config">): Promise<Sta
 }
 
 export function accessOf(config: StackConfig): AwsAccess {
-  if (config.plan !== "vpc") throw new RangeError("only plan vpc has an AWS side");
-  const { aws, clusterTag, old: from, new: to, dns } = config.vpc;
+  if (config.plan !== "vpc") throw new RangeError("only plan vpc has a cluster in AWS");
+  const { aws, clusterTag, old: oldVpc, new: newVpc, dns } = config.vpc;
   return {
     region: aws.region,
     ...(aws.endpoint === undefined ? {} : { endpoint: aws.endpoint }),
     clusterTag,
-    vpcs: [from.name, to.name],
+    vpcs: [oldVpc.name, newVpc.name],
     zoneIds: [dns.zoneId],
   };
 }

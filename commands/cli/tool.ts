@@ -1,12 +1,13 @@
-/** The frame of what people run by hand: options, `--help`, exit status. */
+/** Handles options, `--help` and the exit status for the command-line tools. */
 import { describe } from "../../analysis/finding.ts";
+import { errorText } from "../../analysis/support/text.ts";
 import { ConnectError } from "../../cluster/connect.ts";
 import { Interrupted } from "../../cluster/interrupt.ts";
 
 /**
- * @param help   printed for `--help`, and after what is wrong with the options
- * @param parse  throws for options that cannot be carried out
- * @param main   returns the exit status; what it throws is told in a line
+ * @param help   printed for `--help`, and after a usage error
+ * @param parse  throws for invalid options
+ * @param main   returns the exit status; errors are printed without a stack trace
  * @returns the exit status: 1 when `main` throws, 2 when `parse` does
  */
 export async function runTool<Values extends { readonly help: boolean }>(
@@ -18,7 +19,7 @@ export async function runTool<Values extends { readonly help: boolean }>(
   try {
     values = parse();
   } catch (error) {
-    process.stderr.write(`${(error as Error).message}\n\n${help}`);
+    process.stderr.write(`${errorText(error)}\n\n${help}`);
     return 2;
   }
   if (values.help) {
@@ -28,12 +29,12 @@ export async function runTool<Values extends { readonly help: boolean }>(
   try {
     return await main(values);
   } catch (error) {
-    process.stderr.write(`${told(error)}\n`);
+    process.stderr.write(`${explain(error)}\n`);
     return 1;
   }
 }
 
-function told(error: unknown): string {
+function explain(error: unknown): string {
   if (error instanceof Interrupted) return "stopped: nothing is lost, run it again";
-  return error instanceof ConnectError ? describe(error.finding) : (error as Error).message;
+  return error instanceof ConnectError ? describe(error.finding) : errorText(error);
 }

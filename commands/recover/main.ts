@@ -1,4 +1,4 @@
-/** `make recover`: brings a stack's state in line with AWS after a `pulumi up` that was killed. */
+/** `make recover` reconciles a stack's state with AWS after a killed `pulumi up`. */
 import path from "node:path";
 import { createInterface } from "node:readline/promises";
 import { parseArgs } from "node:util";
@@ -13,19 +13,20 @@ import { runTool } from "../cli/tool.ts";
 import { PulumiCli } from "../../cluster/pulumi.ts";
 import { NameError, recover, type Outcome } from "./recover.ts";
 
-const HELP = `After a \`pulumi up\` that was killed: looks in AWS for each thing that it was making, and brings the stack's state in line.
+const HELP = `Searches AWS for each resource that a killed \`pulumi up\` was creating, and updates the stack's state to match.
 
   node commands/recover/main.ts [--stack prod] [--yes]
 
-  --stack NAME         default: the stack that is selected
+  --stack NAME         default: the selected stack
   --config-file FILE   default: Pulumi.STACK.yaml
-  --yes                changes the state without a question
-  --made 'NAME=ID'     you have found NAME in AWS: its id as \`pulumi import\` takes it
-  --not-made NAME      you have looked, and it is not there
-  --wait SECONDS       before what was not seen is looked for a second time (default: 15)
+  --yes                change the state without asking
+  --made 'NAME=ID'     you found NAME in AWS; ID is its id for \`pulumi import\`
+  --not-made NAME      you confirmed that NAME does not exist
+  --wait SECONDS       delay before the second search for missing resources (default: 15)
 
-Makes nothing in AWS, and deletes nothing that the program made. First: no pulumi works on the stack any more, and \`pulumi cancel\`. Then: \`pulumi up\`.
-Exit status 0: no create is pending any more. 1: not decided, declined, or failed; nothing is lost, run it again.
+First make sure that no pulumi process is using the stack, and run \`pulumi cancel\`. Afterwards run \`pulumi up\`.
+Creates nothing in AWS, and deletes nothing that the program created.
+Exit status 0: no create is pending any more. 1: not decided, declined or failed; it is safe to run again.
 `;
 
 const STATUS: Readonly<Record<Outcome, number>> = { clean: 0, undecided: 1, declined: 1 };
@@ -46,7 +47,7 @@ function parse() {
       help: { type: "boolean", short: "h", default: false },
     },
   });
-  if (!(Number(values.wait) >= 0)) throw new Error(`--wait ${values.wait}: a number of seconds`);
+  if (!(Number(values.wait) >= 0)) throw new Error(`--wait ${values.wait}: expected a number of seconds`);
   return values;
 }
 
@@ -58,9 +59,9 @@ async function main(values: ReturnType<typeof parse>): Promise<number> {
   const outcome = await recover({
     engine,
     find: (creates) => find(config, creates, signal),
-    dropFirstRules: async (rules) => {
-      const { dropFirstRules } = await import("../../cluster/aws/find/index.ts");
-      await dropFirstRules(accessOf(config), rules, signal);
+    revokeDefaultEgress: async (rules) => {
+      const { revokeDefaultEgress } = await import("../../cluster/aws/find/index.ts");
+      await revokeDefaultEgress(accessOf(config), rules, signal);
     },
     wait: () => pause(Number(values.wait) * 1_000, signal),
     agreed: () => agreed(values.yes, signal),
@@ -70,19 +71,22 @@ async function main(values: ReturnType<typeof parse>): Promise<number> {
       return file;
     },
     say,
-    told: new Map([...values.made.map(madeOf), ...values["not-made"].map((name) => [name, null] as const)]),
+    userAnswers: new Map([
+      ...values.made.map(parseMade),
+      ...values["not-made"].map((name) => [name, null] as const),
+    ]),
   });
   return STATUS[outcome];
 }
 
-/** The SDK is loaded only where something is to be looked for. */
+/** Loads the SDK only if there is something to search for. */
 async function find(
   config: StackConfig,
   creates: readonly PendingCreate[],
   signal: AbortSignal,
 ): Promise<ReadonlyMap<string, readonly Candidate[] | string>> {
   if (config.plan !== "vpc")
-    return new Map(creates.map(({ urn }) => [urn, "this plan makes nothing in AWS"]));
+    return new Map(creates.map(({ urn }) => [urn, "this plan creates nothing in AWS"]));
   const { findMade } = await import("../../cluster/aws/find/index.ts");
   return await findMade(accessOf(config), creates, signal);
 }
@@ -90,20 +94,20 @@ async function find(
 async function agreed(yes: boolean, signal: AbortSignal): Promise<boolean> {
   if (yes) return true;
   if (!process.stdin.isTTY) {
-    say("\nNothing was changed: there is no terminal to ask at. Run it again with --yes.");
+    say("\nNothing was changed, because there is no terminal for confirmation. Run it again with --yes.");
     return false;
   }
   const terminal = createInterface({ input: process.stdin, output: process.stdout });
   try {
-    const answer = await terminal.question("\nBring the stack's state in line with this? [y/N] ", { signal });
+    const answer = await terminal.question("\nUpdate the stack's state as shown? [y/N] ", { signal });
     return /^y(es)?$/i.test(answer.trim());
   } finally {
     terminal.close();
   }
 }
 
-/** A Pulumi name may have `=` in it, an id never does. */
-function madeOf(text: string): readonly [string, string] {
+/** A Pulumi name may contain `=`, but an id never does. */
+function parseMade(text: string): readonly [string, string] {
   const [, name, id] = /^(.+)=([^=]+)$/.exec(text) ?? [];
   if (name === undefined || id === undefined) throw new NameError(`--made '${text}': write it as 'NAME=ID'`);
   return [name, id];

@@ -1,7 +1,7 @@
-/** What became of each create, for people. */
+/** Formats the verdicts as a table. */
 import type { Judged, Verdict } from "../../analysis/recovery/verdict.ts";
 
-const SAID: Readonly<Record<Verdict["kind"], string>> = {
+const LABELS: Readonly<Record<Verdict["kind"], string>> = {
   there: "there",
   remade: "there",
   noted: "in the state",
@@ -12,7 +12,7 @@ const SAID: Readonly<Record<Verdict["kind"], string>> = {
 
 export function table(judged: readonly Judged[]): string[] {
   const rows = judged.map(({ create, verdict }) => [
-    SAID[verdict.kind],
+    LABELS[verdict.kind],
     create.type.slice(create.type.lastIndexOf(":") + 1),
     create.name,
     detail(verdict),
@@ -24,13 +24,13 @@ export function table(judged: readonly Judged[]): string[] {
 function detail(verdict: Verdict): string {
   switch (verdict.kind) {
     case "there":
-      return `${verdict.importId}: goes into the state${verdict.firstRule === undefined ? "" : ", without AWS's own first rule"}`;
+      return `${verdict.importId}: will be imported${verdict.defaultEgress === undefined ? "" : ", without AWS's default egress rule"}`;
     case "remade":
-      return `${verdict.importId}: made anew, and noted as such`;
+      return `${verdict.importId}: recreated; the state will be updated`;
     case "noted":
       return "nothing to do";
     case "absent":
-      return "the next `up` makes it";
+      return "the next `up` creates it";
     case "again":
     case "undecided":
       return verdict.why;

@@ -4,7 +4,7 @@ import path from "node:path";
 import { CreateSecurityGroupCommand } from "@aws-sdk/client-ec2";
 import { CreateInstanceProfileCommand } from "@aws-sdk/client-iam";
 import { expect, test } from "vitest";
-import { openAws } from "../../cluster/aws/side.ts";
+import { openAws } from "../../cluster/aws/open.ts";
 import type { WorkerPoolArgs } from "../../components/worker-pool.ts";
 import { Engine, ok, operations } from "../../lab/engine/index.ts";
 import { providerArgs } from "../../plans/vpc/provider.ts";

@@ -6,7 +6,8 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from "vites
 import { readTargetGroups } from "../../cluster/aws/balancers.ts";
 import { awsError } from "../../cluster/aws/error.ts";
 import { AwsSession } from "../../cluster/aws/session.ts";
-import { openAws, type AwsSide } from "../../cluster/aws/side.ts";
+import { openAws } from "../../cluster/aws/open.ts";
+import type { AwsSide } from "../../cluster/aws/side.ts";
 
 const { signal } = new AbortController();
 let server: Server;

@@ -7,7 +7,8 @@ import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import type { AwsAccess } from "../../cluster/aws/access.ts";
 import { awsError, AwsError } from "../../cluster/aws/error.ts";
 import { clientSettings } from "../../cluster/aws/session.ts";
-import { openAws, type AwsSide } from "../../cluster/aws/side.ts";
+import { openAws } from "../../cluster/aws/open.ts";
+import type { AwsSide } from "../../cluster/aws/side.ts";
 
 let server: Server;
 let access: AwsAccess;
@@ -67,5 +68,6 @@ it("a call that gets no answer is given up, and may be made again", async () => 
     code: "AWS-UNREACHABLE",
     severity: "hold",
   });
-  expect(calls).toHaveLength(2);
+  // The client counts, because on a busy machine an attempt can time out before the server has read it.
+  expect(error).toMatchObject({ name: "TimeoutError", $metadata: { attempts: 2 } });
 });

@@ -9,7 +9,7 @@ import {
 } from "@aws-sdk/client-ec2";
 import { beforeAll, expect, test } from "vitest";
 import { judge } from "../../analysis/conditions/index.ts";
-import { readOutside } from "../../cluster/outside.ts";
+import { readParts } from "../../cluster/world.ts";
 import { inventory } from "../analysis/facts.ts";
 import { network, onMoto, region, type Network, type Account } from "../cloud/moto.ts";
 
@@ -44,18 +44,17 @@ test("a rule and a network interface", async () => {
   );
 
   const endpoint = context.cloud.endpoint;
-  const outside = await readOutside(
-    { aws: { region, endpoint, clusterTag: "prod", vpcs: ["old"], zoneIds: [] } },
-    new Set(["aws", "interfaces"]),
-    context.signal,
-  );
+  const outside = await readParts(new Set(["aws", "interfaces"]), {
+    reads: { aws: { region, endpoint, clusterTag: "prod", vpcs: ["old"], zoneIds: [] } },
+    signal: context.signal,
+  });
   const found = judge(
     { inventory: inventory({}), ...outside },
     { condition: "security-group-free", with: { vpc: "old", name: "workers" } },
   );
   expect(found.map(({ message }) => message)).toEqual([
-    `security group masters (${masters}) names it in a rule`,
-    `network interface ${card.NetworkInterface?.NetworkInterfaceId ?? ""} has it: cache`,
+    `security group masters (${masters}) references it in a rule`,
+    `network interface ${card.NetworkInterface?.NetworkInterfaceId ?? ""} uses it: cache`,
   ]);
   expect(found[0]?.repair).toContain(
     `revoke-security-group-ingress --group-id ${masters} --ip-permissions 'IpProtocol=tcp,FromPort=443,ToPort=443,UserIdGroupPairs=[{GroupId=${workers}}]'`,

@@ -55,7 +55,8 @@ describe("the way to a cluster", () => {
 
   it("never leads to the current context by chance, and suggests the nearest one", () => {
     const finding = problem(KUBECONFIG, "prod-eo");
-    expect(finding).toMatchObject({ code: "CLUSTER-CONTEXT", rule: "the contexts there: prod-eu, broken" });
+    expect(finding.code).toBe("CLUSTER-CONTEXT");
+    expect(finding.message).toContain("(contexts: prod-eu, broken)");
     expect(finding.repair).toContain("did you mean 'prod-eu'?");
   });
 

@@ -73,7 +73,7 @@ async function within<T>(promise: Promise<T>, milliseconds: number): Promise<T |
 
 async function until(condition: () => boolean): Promise<void> {
   for (let tries = 0; !condition(); tries += 1) {
-    if (tries > 200) throw new Error("never came true");
+    if (tries > 2_000) throw new Error("never came true");
     await sleep(10);
   }
 }
@@ -109,7 +109,7 @@ describe.concurrent("the lock of a cluster", () => {
     const { held, progress } = take(fake);
     await vi.waitFor(
       () => {
-        expect(progress).toEqual([`waiting: ${holder} is at work on this cluster`]);
+        expect(progress).toEqual([`waiting: ${holder} is working on this cluster`]);
       },
       { timeout: 20_000 },
     );
@@ -186,7 +186,7 @@ describe.concurrent("the lock of a cluster", () => {
   it("is not taken from a holder that could not renew it while the API server was away", async () => {
     const fake = await new LeaseServer(heldBy("elsewhere/1/0/x", { leaseDurationSeconds: 3 })).start();
     const { held, progress } = take(fake);
-    await expect.poll(() => progress, { timeout: 10_000 }).toHaveLength(1);
+    await until(() => progress.length === 1);
     fake.away = true;
     const away = fake.asked.length;
     await sleep(3_500);
@@ -245,7 +245,7 @@ describe("a lock that is held", () => {
     server.lease = heldBy("elsewhere/1/0/other");
     vi.advanceTimersByTime(5_000);
     await until(() => lost.length > 0);
-    expect(lost).toEqual(["another run took the lock of this cluster"]);
+    expect(lost).toEqual(["another run took the lock on this cluster"]);
     await held.release();
   });
 

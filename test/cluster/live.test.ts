@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { podFacts } from "../../cluster/inventory.ts";
 import { LiveCollection } from "../../cluster/live.ts";
 import { afterwards } from "./cleanup.ts";
@@ -7,6 +7,12 @@ import { FakeCluster, PODS } from "./fake-cluster.ts";
 import { withCertificates } from "./fake-server.ts";
 
 withCertificates();
+
+const POLL = { interval: 10, timeout: 20_000 };
+
+async function watchOpened({ server }: FakeCluster): Promise<void> {
+  await vi.waitUntil(() => server.asked.some(({ query }) => query.has("watch")), POLL);
+}
 
 async function watched() {
   const cluster = await FakeCluster.start();
@@ -17,10 +23,10 @@ async function watched() {
   });
   const live = await LiveCollection.start(cluster.server.api, PODS, podFacts, stop.signal);
   const names = (): string[] => [...live.items.values()].map((pod) => pod.name).sort();
-  const eventually = async (wanted: readonly string[], limitMs = 3_000): Promise<void> => {
-    const end = performance.now() + limitMs;
-    while (performance.now() < end && names().join() !== wanted.join()) await sleep(10);
-    expect(names()).toEqual(wanted);
+  const eventually = async (wanted: readonly string[]): Promise<void> => {
+    await vi.waitFor(() => {
+      expect(names()).toEqual(wanted);
+    }, POLL);
   };
   return { cluster, live, stop, names, eventually };
 }
@@ -51,12 +57,14 @@ describe.concurrent("a collection that is kept true", () => {
     cluster.remove(PODS, { metadata: { namespace: "shop", name: "a", uid: "uid-a" } });
     cluster.pod("a", "node-2", { uid: "another" });
     // Its name is there before and after: only the UID tells that the change has come.
-    await expect.poll(() => [...live.items.keys()], { timeout: 3_000 }).toEqual(["another"]);
+    await vi.waitFor(() => {
+      expect([...live.items.keys()]).toEqual(["another"]);
+    }, POLL);
   });
 
   it("lists anew after 410 Gone, and misses nothing that happened meanwhile", async () => {
     const { cluster, eventually } = await watched();
-    await sleep(30);
+    await watchOpened(cluster);
     cluster.expireWatches();
     cluster.pod("b", "node-1");
     cluster.remove(PODS, { metadata: { namespace: "shop", name: "a", uid: "uid-a" } });
@@ -67,21 +75,20 @@ describe.concurrent("a collection that is kept true", () => {
 
   it("comes back after an API server that was away, and keeps what it knew until then", async () => {
     const { cluster, names, eventually } = await watched();
-    await sleep(30);
+    await watchOpened(cluster);
     cluster.server.away = true;
     cluster.server.cut();
     cluster.pod("b", "node-1");
     await sleep(300);
     expect(names()).toEqual(["a"]);
     cluster.server.away = false;
-    await eventually(["a", "b"], 4_000);
+    await eventually(["a", "b"]);
   });
 
   it("stops when it is told to", async () => {
     const { cluster, stop } = await watched();
-    await sleep(30);
+    await watchOpened(cluster);
     stop.abort();
-    await sleep(50);
     const asked = cluster.server.asked.length;
     cluster.pod("b", "node-1");
     await sleep(100);

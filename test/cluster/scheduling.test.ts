@@ -39,7 +39,7 @@ describe("a quantity", () => {
   });
 
   it.each(["", "1 Gi", "m", "1Kib", "1,5", "--1", "Gi"])("'%s' is none", (text) => {
-    expect(() => wholeValue(text)).toThrow("is no quantity");
+    expect(() => wholeValue(text)).toThrow("is not a quantity");
   });
 
   it("in thousandths and in whole ones is the same number", () => {

@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { PulumiCli } from "../../cluster/pulumi.ts";
 import { withCleanup } from "../cluster/cleanup.ts";
 import { SAMPLE } from "../config/vpc-sample.ts";
-import { PulumiBench } from "./pulumi-bench.ts";
+import { deadEndpoint, PulumiBench } from "./pulumi-bench.ts";
 
 withCleanup();
 
@@ -12,11 +12,11 @@ const MAIN = "commands/adopt/main.ts";
 
 describe.concurrent("make adopt", () => {
   it("says that AWS cannot be asked, and writes nothing", async () => {
-    const aws = { region: "eu-central-1", endpoint: "http://127.0.0.1:9" };
+    const aws = { region: "eu-central-1", endpoint: await deadEndpoint() };
     const bench = new PulumiBench(MAIN, [], { ...SAMPLE, aws });
     const ended = await bench.run("--stack", "prod", "--write");
     expect(ended).toMatchObject({ code: 1, stdout: "" });
-    expect(ended.stderr).toMatch(/^(HOLD AWS-UNREACHABLE|REFUSE AWS-CREDENTIALS) /);
+    expect(ended.stderr).toMatch(/^REFUSE AWS-CREDENTIALS /);
     expect(bench.changes).toEqual([]);
   });
 

@@ -74,39 +74,42 @@ describe("make adopt", () => {
     const { written, said } = await run({}, { [VPC]: "vpc-of-a-person" }, true);
     expect(written?.size).toBe(declared.length - 1);
     expect(written?.has(VPC)).toBe(false);
-    expect(said).toContain(`${declared.length - 1} ids were written to vpc.adopt, 1 were there already.`);
+    expect(said).toContain(`Ids in vpc.adopt: ${declared.length - 1} written, 1 already set.`);
   });
 
   it("says which rules and policies `up` adds: no harm beside those that are there", async () => {
     const { outcome, ids, said } = await run({ "workers-egress": [] });
     expect(outcome).toBe("complete");
     expect(ids).not.toHaveProperty("workers-egress");
-    expect(said).toMatch(/^1 are not there, and `up` adds them:\n {2}workers-egress: /);
+    expect(said).toMatch(/^1 not found, which `up` will create:\n {2}workers-egress: /);
   });
 
   it.each<readonly [string, Record<string, Answer>, string]>([
-    ["that is not there", { "workers-listener": [] }, "workers-listener: AWS has nothing like it"],
-    ["of which there are two", { [VPC]: ["vpc-1", "vpc-2"] }, `${VPC}: AWS has 2 that fit: vpc-1, vpc-2`],
+    ["that is not there", { "workers-listener": [] }, "workers-listener: no match in AWS"],
+    ["of which there are two", { [VPC]: ["vpc-1", "vpc-2"] }, `${VPC}: AWS has 2 matches: vpc-1, vpc-2`],
     [
       "of two rules that are alike",
       { "workers-egress": ["sgr-1", "sgr-2"] },
-      "workers-egress: AWS has 2 that fit",
+      "workers-egress: AWS has 2 matches",
     ],
     [
       "that two resources would take",
       { [ROUTES]: ["rtb-1"], "network-old-routes-public": ["rtb-1"] },
-      `${ROUTES}: rtb-1 fits network-old-routes-public as well`,
+      `${ROUTES}: rtb-1 also matches network-old-routes-public`,
     ],
   ])("leaves to people what cannot be decided: one %s", async (_, other, says) => {
     const { outcome, ids, said } = await run(other);
     expect(outcome).toBe("open");
     for (const name of Object.keys(other)) expect(ids).not.toHaveProperty(name);
-    expect(said).toContain("Do not run `up` before each is in vpc.adopt:");
+    expect(said).toContain("Do not run `up` until each is in vpc.adopt:");
     expect(said).toContain(says);
   });
 
   it("names what has to be known first", async () => {
-    const { said } = await run({ [VPC]: [], "workers-security-group": "its input 'vpcId' is no plain text" });
+    const { said } = await run({
+      [VPC]: [],
+      "workers-security-group": "its input 'vpcId' is not a plain string",
+    });
     expect(said).toContain(`workers-security-group: first look up ${VPC}`);
   });
 });

@@ -42,5 +42,7 @@ it("is nowhere when none of them runs, or when AWS does not say", async () => {
   await expect(tool.endpoints()).rejects.toMatchObject({ finding: { code: "AWS-THROTTLED" } });
   aws.end("i-a");
   aws.end("i-b");
-  await expect(tool.endpoints()).rejects.toThrow("no instance runs in the groups cp-a, cp-b");
+  await expect(tool.endpoints()).rejects.toThrow(
+    "no instance is running in the Auto Scaling groups cp-a, cp-b",
+  );
 });

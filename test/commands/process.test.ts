@@ -99,8 +99,11 @@ describe.concurrent("a program", () => {
   it("that does not listen is killed", async () => {
     const file = path.join(temporaryFolder(), "pid");
     const script = `trap '' TERM; echo $$ > ${file}; while :; do sleep 0.1; done`;
-    const running = runProcess(shell(script), { ...options, timeoutSeconds: 0.5, graceSeconds: 0.5 });
-    await expect(running).rejects.toThrow("did not end within 0.5 s");
+    const stop = new AbortController();
+    const running = runProcess(shell(script), { ...options, signal: stop.signal, graceSeconds: 0.1 });
+    await eventually(() => pidIn(file) > 0, "it ignores SIGTERM");
+    stop.abort();
+    await expect(running).rejects.toBeInstanceOf(Interrupted);
     await eventually(() => !lives(pidIn(file)), "it ended");
   });
 });
@@ -110,7 +113,7 @@ describe("a pause", () => {
     const stop = new AbortController();
     const pausing = pause(60_000, stop.signal);
     stop.abort(new Error("enough"));
-    await expect(pausing).rejects.toThrow("enough; run the same `pulumi up` again to go on from here");
+    await expect(pausing).rejects.toThrow("enough; run the same `pulumi up` again to continue");
   });
 });
 

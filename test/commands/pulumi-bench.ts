@@ -1,7 +1,10 @@
 /** A `pulumi` on PATH that answers from files and writes down what it is asked, for the commands that people run. */
 import { execFile } from "node:child_process";
 import { chmodSync, readFileSync, writeFileSync } from "node:fs";
+import { createServer, type AddressInfo } from "node:net";
+import { devNull } from "node:os";
 import path from "node:path";
+import { afterwards } from "../cluster/cleanup.ts";
 import { NAMESPACE, SAMPLE } from "../config/vpc-sample.ts";
 import { temporaryFolder } from "./context.ts";
 import type { Wire } from "./recover-kit.ts";
@@ -19,6 +22,16 @@ case "$1 $2" in
   *) echo "error: no such stack" >&2; exit 255 ;;
 esac
 `;
+
+/** Starts a local endpoint that drops every connection. */
+export async function deadEndpoint(): Promise<string> {
+  const server = createServer((socket) => socket.destroy());
+  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+  afterwards(() => {
+    server.close();
+  });
+  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+}
 
 interface Ended {
   readonly code: number;
@@ -52,7 +65,14 @@ export class PulumiBench {
   }
 
   run(...args: string[]): Promise<Ended> {
-    const env = { ...process.env, PATH: `${this.dir}${path.delimiter}${process.env["PATH"] ?? ""}` };
+    // No AWS credentials, so that the SDK uses neither the developer's account nor the instance metadata service.
+    const env = {
+      ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith("AWS_"))),
+      AWS_CONFIG_FILE: devNull,
+      AWS_SHARED_CREDENTIALS_FILE: devNull,
+      AWS_EC2_METADATA_DISABLED: "true",
+      PATH: `${this.dir}${path.delimiter}${process.env["PATH"] ?? ""}`,
+    };
     return new Promise((resolve) => {
       const child = execFile(
         process.execPath,

@@ -4,7 +4,7 @@ import path from "node:path";
 import { describe, expect, it } from "vitest";
 import { withCleanup } from "../cluster/cleanup.ts";
 import { SAMPLE } from "../config/vpc-sample.ts";
-import { PulumiBench } from "./pulumi-bench.ts";
+import { deadEndpoint, PulumiBench } from "./pulumi-bench.ts";
 import { COMMAND, VPC, wire, type Wire } from "./recover-kit.ts";
 
 withCleanup();
@@ -50,11 +50,11 @@ describe.concurrent("make recover", () => {
   });
 
   it("says that AWS cannot be asked, and changes nothing", async () => {
-    const aws = { region: "eu-central-1", endpoint: "http://127.0.0.1:9" };
+    const aws = { region: "eu-central-1", endpoint: await deadEndpoint() };
     const bench = new Bench([wire(VPC, "vpc", { inputs: { cidrBlock: "10.8.0.0/16" } })], { ...SAMPLE, aws });
     const ended = await bench.run("--yes");
     expect(ended.code).toBe(1);
-    expect(ended.stderr).toMatch(/^(HOLD AWS-UNREACHABLE|REFUSE AWS-CREDENTIALS) /);
+    expect(ended.stderr).toMatch(/^REFUSE AWS-CREDENTIALS /);
     expect(bench.changes).toEqual([]);
   });
 

@@ -5,7 +5,7 @@ import { beforeAll, expect, test } from "vitest";
 import type { PendingCreate } from "../../analysis/recovery/state.ts";
 import { judge, type Verdict } from "../../analysis/recovery/verdict.ts";
 import type { AwsAccess } from "../../cluster/aws/access.ts";
-import { dropFirstRules, findMade, FINDERS } from "../../cluster/aws/find/index.ts";
+import { revokeDefaultEgress, findMade, FINDERS } from "../../cluster/aws/find/index.ts";
 import type { Properties as Values } from "../../lab/plugins/shared/values.ts";
 import { onMoto, region, type Account } from "../cloud/moto.ts";
 import { providerOn, type Provider } from "../plugins/aws-provider.ts";
@@ -177,11 +177,11 @@ test("a security group that is half made still has AWS's own first rule, which i
   );
   const inputs = { name, vpcId: id("Vpc") };
   const verdict = await verdictOn("aws:ec2/securityGroup:SecurityGroup", inputs);
-  expect(verdict).toMatchObject({ kind: "there", firstRule: { groupId: half.GroupId } });
-  if (verdict.kind !== "there" || verdict.firstRule === undefined) return;
+  expect(verdict).toMatchObject({ kind: "there", defaultEgress: { groupId: half.GroupId } });
+  if (verdict.kind !== "there" || verdict.defaultEgress === undefined) return;
   // The second time it is gone already.
   for (let times = 0; times < 2; times += 1)
-    await dropFirstRules(access, [verdict.firstRule], context.signal);
+    await revokeDefaultEgress(access, [verdict.defaultEgress], context.signal);
   expect(await verdictOn("aws:ec2/securityGroup:SecurityGroup", inputs)).toEqual({
     kind: "there",
     importId: half.GroupId,

@@ -3,7 +3,7 @@ import { readState } from "../../analysis/recovery/state.ts";
 import type { ImportFile } from "../../analysis/recovery/import-file.ts";
 import type { Candidate } from "../../analysis/recovery/verdict.ts";
 import type { StackEngine } from "../../cluster/pulumi.ts";
-import { recover, type Outcome, type RecoverParts } from "../../commands/recover/recover.ts";
+import { recover, type Outcome, type RecoverOptions } from "../../commands/recover/recover.ts";
 
 export const VPC = "aws:ec2/vpc:Vpc";
 export const TEMPLATE = "aws:ec2/launchTemplate:LaunchTemplate";
@@ -122,7 +122,7 @@ export interface Stage {
   readonly files: ReadonlyMap<string, string>;
   /** First rules of security groups. */
   readonly dropped: readonly string[];
-  readonly run: (more?: Partial<Pick<RecoverParts, "told" | "agreed" | "wait">>) => Promise<Outcome>;
+  readonly run: (more?: Partial<Pick<RecoverOptions, "userAnswers" | "agreed" | "wait">>) => Promise<Outcome>;
 }
 
 /** @param aws  of each type what is there */
@@ -149,7 +149,7 @@ export function stage(
           looks.push(creates.map(({ name }) => name));
           return Promise.resolve(new Map(creates.map(({ urn, type, name }) => [urn, aws(type, name)])));
         },
-        dropFirstRules: (rules) => {
+        revokeDefaultEgress: (rules) => {
           dropped.push(...rules.map(({ ruleId }) => ruleId));
           return Promise.resolve();
         },
@@ -160,7 +160,7 @@ export function stage(
           return Promise.resolve(name);
         },
         say: (line) => lines.push(line),
-        told: new Map(),
+        userAnswers: new Map(),
         ...more,
       }),
   };

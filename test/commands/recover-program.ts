@@ -8,14 +8,14 @@ import { AutoScalingGroup, LaunchTemplate, Provider } from "../../components/aws
 import { SharedWorkers } from "../../components/shared-workers.ts";
 import { WorkerPool } from "../../components/worker-pool.ts";
 import { VpcConfig } from "../../config/vpc.ts";
-import { pendingFindings } from "../../plans/pending.ts";
+import { readStackState } from "../../plans/pending.ts";
 import { providerArgs } from "../../plans/vpc/provider.ts";
 import { network, pool, records, shared } from "../components/samples.ts";
 
 // As the program's own beginning does it (plans/run.ts).
 const stack = `${pulumi.getOrganization()}/${pulumi.getProject()}/${pulumi.getStack()}`;
 const state = new PulumiCli({ stack }, new AbortController().signal);
-for (const finding of await pendingFindings(state, pulumi.getStack()))
+for (const finding of (await readStackState(state, pulumi.getStack())).findings)
   throw new pulumi.RunError(describe(finding));
 
 const config = VpcConfig.parse(new pulumi.Config().requireObject("vpc"));

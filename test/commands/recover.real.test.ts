@@ -140,7 +140,7 @@ test("killed when a group was deleted and made anew in another subnet: the new o
   const stack = parseYaml(readFileSync(file, "utf8")) as { readonly config: object };
   writeFileSync(file, toYaml({ ...stack, config: { ...stack.config, ["test:moved"]: "true" } }));
   await killAt("CreateAutoScalingGroup");
-  expect(await recover(engine)).toMatch(/^there .*member: made anew/m);
+  expect(await recover(engine)).toMatch(/^there .*member: recreated/m);
   expect(await pending()).toEqual([]);
   const { events } = ok(await engine.up());
   expect(new Set([...operations(events).values()].flat())).toEqual(new Set(["same"]));

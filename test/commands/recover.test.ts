@@ -32,18 +32,18 @@ describe("a create that was cut short", () => {
     expect(files.get("before.json")).toBe(whole);
   });
 
-  it("of a security group is ended: AWS's own first rule would stand in the way of the program's", async () => {
-    const firstRule = { groupId: "sg-1", ruleId: "sgr-1" };
+  it("of a security group is ended: AWS's default egress rule would stand in the way of the program's", async () => {
+    const defaultEgress = { groupId: "sg-1", ruleId: "sgr-1" };
     const group = wire("aws:ec2/securityGroup:SecurityGroup", "group");
     const { engine, run, dropped, lines } = stage([], [group], () => [
-      made("sg-1", { unique: true, firstRule }),
+      made("sg-1", { unique: true, defaultEgress }),
     ]);
     expect(await run({ agreed: () => Promise.resolve(false) })).toBe("declined");
     expect(dropped).toEqual([]);
     expect(await run()).toBe("clean");
     expect(dropped).toEqual(["sgr-1"]);
     expect(idOf(engine.resources, "group")).toBe("sg-1");
-    expect(lines[0]).toContain("without AWS's own first rule");
+    expect(lines[0]).toContain("without AWS's default egress rule");
   });
 
   it("is forgotten where AWS has nothing, after a second look", async () => {
@@ -114,36 +114,36 @@ describe("a create that was cut short", () => {
 
 describe("not decided, and nothing changed:", () => {
   const CASES: readonly [string, Wire[], Wire[], readonly Candidate[] | string, RegExp][] = [
-    ["two that fit", [], [pending()], [made("vpc-2"), made("vpc-3")], /AWS has 2 that fit: vpc-2, vpc-3/],
+    ["two that fit", [], [pending()], [made("vpc-2"), made("vpc-3")], /AWS has 2 matches: vpc-2, vpc-3/],
     [
       "one that fits two creates",
       [],
       [pending("one"), pending("two")],
       [made("vpc-2")],
-      /vpc-2 fits two as well/,
+      /vpc-2 also matches two/,
     ],
     [
       "a second one beside that of the state",
       [wire(VPC, "vpc", { id: "vpc-2" })],
       [pending()],
       [made("vpc-2"), made("vpc-3")],
-      /the state has it as vpc-2; AWS has vpc-3 as well/,
+      /the state has it as vpc-2, but AWS also has vpc-3/,
     ],
     [
       "somebody else's with its name",
       [],
       [wire(TEMPLATE, "vpc", { inputs: { name: "prod-a", tags: TAGS } })],
       [made("lt-1", { unique: true, tags: {} })],
-      /lt-1 has its name, but not its tags/,
+      /lt-1 has the same name, but different tags/,
     ],
     [
       "a record that leads elsewhere",
       [],
       [wire("aws:route53/record:Record", "vpc")],
-      [made("Z1_a_CNAME", { unique: true, differs: "leads to elsewhere" })],
-      /Z1_a_CNAME has its name, but leads to elsewhere/,
+      [made("Z1_a_CNAME", { unique: true, differs: "points to elsewhere" })],
+      /Z1_a_CNAME has the same name, but points to elsewhere/,
     ],
-    ["a type that nobody knows", [], [pending()], "nobody here knows how", /nobody here knows how/],
+    ["a type that nobody knows", [], [pending()], "cannot search", /cannot search/],
   ];
 
   it.each(CASES)("%s", async (_, resources, creating, found, says) => {
@@ -163,11 +163,11 @@ describe("a person's answer", () => {
 
   it("decides, by name or by URN", async () => {
     const { engine, run } = stage([], [pending("a"), pending("b")], two);
-    const told = new Map([
+    const userAnswers = new Map([
       ["a", "vpc-3"],
       [urnOf(VPC, "b"), null],
     ]);
-    expect(await run({ told })).toBe("clean");
+    expect(await run({ userAnswers })).toBe("clean");
     expect(idOf(engine.resources, "a")).toBe("vpc-3");
     expect(idOf(engine.resources, "b")).toBeUndefined();
   });
@@ -179,7 +179,7 @@ describe("a person's answer", () => {
   ])("%s is refused", async (_, name, says) => {
     const creating = [pending("a"), wire(TEMPLATE, "a"), wire(COMMAND, "gate")];
     const { engine, run } = stage([], creating, two);
-    const run1 = run({ told: new Map([[name, "vpc-2"]]) });
+    const run1 = run({ userAnswers: new Map([[name, "vpc-2"]]) });
     await expect(run1).rejects.toThrow(says);
     await expect(run1).rejects.toBeInstanceOf(NameError);
     expect(engine.log).toEqual([]);
@@ -195,7 +195,7 @@ describe("a person's answer", () => {
 it("keeps the notes where the engine did not take what was there", async () => {
   const { engine, run } = stage([], [pending()], () => [made("vpc-2")]);
   engine.take = () => Promise.resolve();
-  await expect(run()).rejects.toThrow(/the state has changed meanwhile \(vpc\)/);
+  await expect(run()).rejects.toThrow(/the state changed during recovery \(vpc\)/);
   expect(pendingNames(engine)).toEqual(["vpc"]);
 });
 

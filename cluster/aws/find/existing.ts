@@ -1,4 +1,4 @@
-/** Finds what somebody else made, whose tags are their own: by place, content, or what uses it (analysis/adoption/keys.ts). */
+/** Finds resources to adopt by location, content or use, because their tags are unknown (analysis/adoption/keys.ts). */
 import {
   paginateDescribeInternetGateways,
   paginateDescribeNatGateways,
@@ -8,7 +8,7 @@ import {
 import { byName, byTags, type Finder, type Finders } from "./finder.ts";
 import { POLICY_FINDERS } from "./identity.ts";
 import { FINDERS } from "./index.ts";
-import { readRules, SERVING } from "./network.ts";
+import { readRules, LIVE_NAT_STATES } from "./network.ts";
 
 const vpc: Finder = async (session, inputs) => {
   const [name, cidr] = [inputs.text("name"), inputs.text("cidrBlock")];
@@ -22,12 +22,14 @@ const vpc: Finder = async (session, inputs) => {
   return pages.flatMap(({ Vpcs = [] }) =>
     Vpcs.map(({ VpcId, CidrBlock, Tags }) => ({
       ...byName(VpcId, Tags),
-      ...(CidrBlock === cidr ? {} : { differs: `its own range is ${CidrBlock ?? "unknown"}, not ${cidr}` }),
+      ...(CidrBlock === cidr
+        ? {}
+        : { differs: `its primary CIDR is ${CidrBlock ?? "unknown"}, not ${cidr}` }),
     })),
   );
 };
 
-/** A VPC has one at most. */
+/** A VPC has at most one. */
 const internetGateway: Finder = async (session, inputs) => {
   const Values = [inputs.text("vpcId")];
   const pages = await session.pages("ec2:DescribeInternetGateways", (options) =>
@@ -42,7 +44,7 @@ const internetGateway: Finder = async (session, inputs) => {
   );
 };
 
-/** That of the NAT gateway in the subnet. */
+/** Finds the Elastic IP of the subnet's NAT gateway. */
 const address: Finder = async (session, inputs) => {
   const Values = [inputs.text("subnetId")];
   const pages = await session.pages("ec2:DescribeNatGateways", (options) =>
@@ -54,12 +56,12 @@ const address: Finder = async (session, inputs) => {
   );
   return pages
     .flatMap(({ NatGateways = [] }) => NatGateways)
-    .filter(({ State = "" }) => SERVING.includes(State))
+    .filter(({ State = "" }) => LIVE_NAT_STATES.includes(State))
     .flatMap(({ NatGatewayAddresses = [] }) => NatGatewayAddresses)
     .flatMap(({ AllocationId }) => (AllocationId === undefined ? [] : [byTags(AllocationId, [])]));
 };
 
-/** That of the subnets. The VPC's main one is none: a subnet that has no other would leave it. */
+/** Finds explicitly associated tables only. A subnet that falls back to the VPC's main table would be moved off it. */
 const routeTable: Finder = async (session, inputs) => {
   const Values = [...inputs.texts("subnetIds")];
   if (Values.length === 0) return [];
@@ -75,7 +77,7 @@ const routeTable: Finder = async (session, inputs) => {
   );
 };
 
-/** AWS lets a group have each rule once, so that its content is its key. */
+/** A security group cannot have duplicate rules, so a rule's content is its key. */
 const securityGroupRule =
   (egress: boolean): Finder =>
   async (session, inputs) => {

@@ -1,19 +1,19 @@
-/** How one type of resource is found in AWS by what it was to be made of. */
+/** A finder searches AWS for one type of resource, given its inputs. */
 import type { Tag } from "@aws-sdk/client-ec2";
 import type { Candidate } from "../../../analysis/recovery/verdict.ts";
 import { tagsOf } from "../facts.ts";
 import type { AwsSession } from "../session.ts";
 
-/** Whatever has its name or key. Which of it was meant, by tags and by what the state knows, is for the analysis to say. */
+/** Returns every resource with a matching name or key. `judge` then chooses among them by tags and state. */
 export type Finder = (session: AwsSession, inputs: Inputs) => Promise<readonly Candidate[]>;
 
-/** By the types' tokens, e.g. `aws:ec2/vpc:Vpc`. */
+/** Keyed by type token, e.g. `aws:ec2/vpc:Vpc`. */
 export type Finders = Readonly<Record<string, Finder>>;
 
-/** The inputs lack what the thing is found by. */
-export class NoKey extends Error {}
+/** An input that the search needs is missing. */
+export class MissingKeyError extends Error {}
 
-/** What the provider was given: every value is known by then. */
+/** The inputs that the provider received. All values are known at that point. */
 export class Inputs {
   readonly #values: Readonly<Record<string, unknown>>;
 
@@ -21,17 +21,18 @@ export class Inputs {
     this.#values = values;
   }
 
-  /** @throws NoKey */
+  /** @throws MissingKeyError */
   text(name: string): string {
     const value = this.#values[name];
-    if (typeof value !== "string" || value === "") throw new NoKey(`its input '${name}' is no plain text`);
+    if (typeof value !== "string" || value === "")
+      throw new MissingKeyError(`its input '${name}' is not a plain string`);
     return value;
   }
 
-  /** @throws NoKey */
+  /** @throws MissingKeyError */
   number(name: string): number {
     const value = this.#values[name];
-    if (typeof value !== "number") throw new NoKey(`its input '${name}' is no plain number`);
+    if (typeof value !== "number") throw new MissingKeyError(`its input '${name}' is not a plain number`);
     return value;
   }
 
@@ -45,7 +46,7 @@ export class Inputs {
   }
 }
 
-/** Many may have these tags. */
+/** A candidate identified only by tags, which other resources may share. */
 export const byTags = (id: string | undefined, tags: readonly Tag[] | undefined): Candidate => ({
   id: id ?? "",
   importId: id ?? "",
@@ -53,11 +54,11 @@ export const byTags = (id: string | undefined, tags: readonly Tag[] | undefined)
   unique: false,
 });
 
-/** Its name is its own, in its account, region or VPC. */
+/** A candidate whose name is unique in its account, region or VPC. */
 export const byName = (id: string | undefined, tags: readonly Tag[] | undefined): Candidate => ({
   ...byTags(id, tags),
   unique: true,
 });
 
-/** It has no tags, and no id but its key. */
+/** A candidate without tags, whose key is its only id. */
 export const byKey = (importId: string): Candidate => ({ id: null, importId, tags: {}, unique: true });

@@ -1,4 +1,4 @@
-/** Finds role, instance profile and policies. IAM has a client of its own here: no other part of the program asks it. */
+/** Finds roles, instance profiles and policies. Nothing else calls IAM, so its client is not part of the session. */
 import {
   GetInstanceProfileCommand,
   GetRoleCommand,
@@ -10,13 +10,13 @@ import { orNone } from "../error.ts";
 import { clientSettings, type AwsSession } from "../session.ts";
 import { byKey, byName, type Finder, type Finders } from "./finder.ts";
 
-const NOT_THERE = ["NoSuchEntityException", "NoSuchEntity"];
+const NOT_FOUND = ["NoSuchEntityException", "NoSuchEntity"];
 
-/** With a client that is closed afterwards; null where IAM has no such thing. */
-async function asked<T>(session: AwsSession, ask: (iam: IAMClient) => Promise<T>): Promise<T | null> {
+/** Runs a call with a temporary client. Returns null if the entity does not exist. */
+async function withIam<T>(session: AwsSession, call: (iam: IAMClient) => Promise<T>): Promise<T | null> {
   const iam = new IAMClient(clientSettings(session.access));
   try {
-    return await orNone(NOT_THERE, ask(iam));
+    return await orNone(NOT_FOUND, call(iam));
   } finally {
     iam.destroy();
   }
@@ -24,7 +24,7 @@ async function asked<T>(session: AwsSession, ask: (iam: IAMClient) => Promise<T>
 
 const role: Finder = async (session, inputs) => {
   const RoleName = inputs.text("name");
-  const answer = await asked(session, (iam) =>
+  const answer = await withIam(session, (iam) =>
     session.call("iam:GetRole", (options) => iam.send(new GetRoleCommand({ RoleName }), options)),
   );
   return answer?.Role === undefined ? [] : [byName(answer.Role.RoleName, answer.Role.Tags)];
@@ -32,7 +32,7 @@ const role: Finder = async (session, inputs) => {
 
 const instanceProfile: Finder = async (session, inputs) => {
   const InstanceProfileName = inputs.text("name");
-  const answer = await asked(session, (iam) =>
+  const answer = await withIam(session, (iam) =>
     session.call("iam:GetInstanceProfile", (options) =>
       iam.send(new GetInstanceProfileCommand({ InstanceProfileName }), options),
     ),
@@ -41,10 +41,10 @@ const instanceProfile: Finder = async (session, inputs) => {
   return found === undefined ? [] : [byName(found.InstanceProfileName, found.Tags)];
 };
 
-/** A policy written into a role. */
+/** Finds an inline policy. */
 const rolePolicy: Finder = async (session, inputs) => {
   const [RoleName, PolicyName] = [inputs.text("role"), inputs.text("name")];
-  const answer = await asked(session, (iam) =>
+  const answer = await withIam(session, (iam) =>
     session.call("iam:GetRolePolicy", (options) =>
       iam.send(new GetRolePolicyCommand({ RoleName, PolicyName }), options),
     ),
@@ -54,7 +54,7 @@ const rolePolicy: Finder = async (session, inputs) => {
 
 const rolePolicyAttachment: Finder = async (session, inputs) => {
   const [RoleName, arn] = [inputs.text("role"), inputs.text("policyArn")];
-  const pages = await asked(session, (client) =>
+  const pages = await withIam(session, (client) =>
     session.pages("iam:ListAttachedRolePolicies", (options) =>
       paginateListAttachedRolePolicies({ client }, { RoleName }, options),
     ),

@@ -1,26 +1,26 @@
-/** Looks in AWS for what creates that were cut short may have made, and for what is to be taken over. */
+/** Searches AWS for the results of interrupted creates, and for resources to adopt. */
 import { RevokeSecurityGroupEgressCommand } from "@aws-sdk/client-ec2";
 import type { PendingCreate } from "../../../analysis/recovery/state.ts";
-import type { Candidate, FirstRule } from "../../../analysis/recovery/verdict.ts";
+import type { Candidate, DefaultEgressRule } from "../../../analysis/recovery/verdict.ts";
 import { sideBySide } from "../../side-by-side.ts";
 import type { AwsAccess } from "../access.ts";
 import { orNone } from "../error.ts";
-import { AwsSession } from "../session.ts";
-import { Inputs, NoKey, type Finders } from "./finder.ts";
+import { inSession, type AwsSession } from "../session.ts";
+import { Inputs, MissingKeyError, type Finders } from "./finder.ts";
 import { IDENTITY_FINDERS } from "./identity.ts";
 import { NETWORK_FINDERS } from "./network.ts";
 import { WORKER_FINDERS } from "./workers.ts";
 
-/** The URN is whatever it is to be known by in the answer. */
+/** `urn` is only the key in the result, so any unique string works. */
 export type Sought = Pick<PendingCreate, "urn" | "type" | "inputs">;
 
 export const FINDERS: Finders = { ...NETWORK_FINDERS, ...WORKER_FINDERS, ...IDENTITY_FINDERS };
 
-/** AWS limits them by account and region. */
-const LOOKS_AT_ONCE = 8;
+/** AWS limits the request rate of each account in a region. */
+const SEARCHES_AT_ONCE = 8;
 
 /**
- * @returns URN to what has the name or key of what was asked for, or to why that cannot be said
+ * @returns by URN, the resources with a matching name or key, or why the search was impossible
  * @throws AwsError
  */
 export async function findMade(
@@ -29,23 +29,19 @@ export async function findMade(
   signal: AbortSignal,
   finders: Finders = FINDERS,
 ): Promise<Map<string, readonly Candidate[] | string>> {
-  const session = new AwsSession(access, signal);
-  try {
-    const found = await sideBySide(creates, LOOKS_AT_ONCE, (create) => findOne(session, finders, create));
+  return await inSession(access, signal, async (session) => {
+    const found = await sideBySide(creates, SEARCHES_AT_ONCE, (create) => findOne(session, finders, create));
     return new Map(creates.map(({ urn }, index) => [urn, found[index] ?? []]));
-  } finally {
-    session.close();
-  }
+  });
 }
 
-/** Ends what the provider had begun. A rule that is gone already is no error. */
-export async function dropFirstRules(
+/** Revokes default egress rules, as the provider was about to do. Skips rules that are already gone. */
+export async function revokeDefaultEgress(
   access: AwsAccess,
-  rules: readonly FirstRule[],
+  rules: readonly DefaultEgressRule[],
   signal: AbortSignal,
 ): Promise<void> {
-  const session = new AwsSession(access, signal);
-  try {
+  await inSession(access, signal, async (session) => {
     for (const { groupId: GroupId, ruleId } of rules) {
       await orNone(
         ["InvalidSecurityGroupRuleId.NotFound", "InvalidPermission.NotFound"],
@@ -57,9 +53,7 @@ export async function dropFirstRules(
         ),
       );
     }
-  } finally {
-    session.close();
-  }
+  });
 }
 
 async function findOne(
@@ -68,14 +62,14 @@ async function findOne(
   { type, inputs }: Sought,
 ): Promise<readonly Candidate[] | string> {
   const finder = finders[type];
-  if (finder === undefined) return `nobody here knows how to look for a ${type}`;
+  if (finder === undefined) return `the program cannot search for resources of type ${type}`;
   const { region = session.access.region } = inputs;
   if (region !== session.access.region)
-    return `it is of region ${String(region)}, not ${session.access.region}`;
+    return `it is in region ${String(region)}, not ${session.access.region}`;
   try {
     return await finder(session, new Inputs(inputs));
   } catch (error) {
-    if (error instanceof NoKey) return error.message;
+    if (error instanceof MissingKeyError) return error.message;
     throw error;
   }
 }

@@ -1,4 +1,4 @@
-/** Finds what a VPC is made of. */
+/** Finds a VPC and its network resources. */
 import {
   DescribeAddressesCommand,
   DescribeRouteTablesCommand,
@@ -21,10 +21,9 @@ import { orNone } from "../error.ts";
 import type { AwsSession } from "../session.ts";
 import { byKey, byName, byTags, type Finder, type Finders } from "./finder.ts";
 
-/** Of a peering that is there or on its way; others are listed for a while after their end. */
-const PEERED = ["initiating-request", "pending-acceptance", "provisioning", "active"];
-/** Of a NAT gateway, in the same way. */
-export const SERVING = ["pending", "available"];
+// EC2 keeps listing peerings and NAT gateways for a while after they fail or are deleted.
+const LIVE_PEERING_STATES = ["initiating-request", "pending-acceptance", "provisioning", "active"];
+export const LIVE_NAT_STATES = ["pending", "available"];
 const ASSOCIATED = ["associating", "associated"];
 
 const ofCluster = ({ access }: AwsSession): Filter => ({
@@ -42,7 +41,7 @@ const vpc: Finder = async (session, inputs) => {
   );
 };
 
-const secondaryRange: Finder = async (session, inputs) => {
+const secondaryCidr: Finder = async (session, inputs) => {
   const [VpcIds, cidr] = [[inputs.text("vpcId")], inputs.text("cidrBlock")];
   const answer = await orNone(
     ["InvalidVpcID.NotFound"],
@@ -68,7 +67,7 @@ const subnet: Finder = async (session, inputs) => {
   );
 };
 
-/** Wherever it is attached: that is a call after the one that makes it. */
+/** Ignores attachments, because the provider attaches the gateway in a second call. */
 const internetGateway: Finder = async (session) => {
   const pages = await session.pages("ec2:DescribeInternetGateways", (options) =>
     paginateDescribeInternetGateways({ client: session.ec2 }, { Filters: [ofCluster(session)] }, options),
@@ -95,7 +94,7 @@ const natGateway: Finder = async (session, inputs) => {
     ),
   );
   return pages.flatMap(({ NatGateways = [] }) =>
-    NatGateways.filter(({ State = "" }) => SERVING.includes(State)).map(({ NatGatewayId, Tags }) =>
+    NatGateways.filter(({ State = "" }) => LIVE_NAT_STATES.includes(State)).map(({ NatGatewayId, Tags }) =>
       byTags(NatGatewayId, Tags),
     ),
   );
@@ -149,10 +148,10 @@ const securityGroup: Finder = async (session, inputs) => {
   const groups = pages.flatMap(({ SecurityGroups = [] }) => SecurityGroups);
   return await Promise.all(
     groups.map(async ({ GroupId = "", Tags }) => {
-      const ruleId = await firstRuleOf(session, GroupId);
+      const ruleId = await defaultEgressRuleOf(session, GroupId);
       return {
         ...byName(GroupId, Tags),
-        ...(ruleId === undefined ? {} : { firstRule: { groupId: GroupId, ruleId } }),
+        ...(ruleId === undefined ? {} : { defaultEgress: { groupId: GroupId, ruleId } }),
       };
     }),
   );
@@ -169,8 +168,8 @@ export async function readRules(session: AwsSession, groupId: string): Promise<S
   return pages.flatMap(({ SecurityGroupRules = [] }) => SecurityGroupRules);
 }
 
-/** All that the program makes has tags. */
-async function firstRuleOf(session: AwsSession, groupId: string): Promise<string | undefined> {
+/** The program tags all its rules, so an untagged one comes from AWS. */
+async function defaultEgressRuleOf(session: AwsSession, groupId: string): Promise<string | undefined> {
   return (await readRules(session, groupId)).find(
     ({ IsEgress, IpProtocol, CidrIpv4, Tags = [] }) =>
       IsEgress === true && IpProtocol === "-1" && CidrIpv4 === "0.0.0.0/0" && Tags.length === 0,
@@ -196,14 +195,14 @@ const peering: Finder = async (session, inputs) => {
   return pages.flatMap(({ VpcPeeringConnections = [] }) =>
     VpcPeeringConnections.filter(
       ({ AccepterVpcInfo, Status }) =>
-        AccepterVpcInfo?.VpcId === accepter && PEERED.includes(Status?.Code ?? ""),
+        AccepterVpcInfo?.VpcId === accepter && LIVE_PEERING_STATES.includes(Status?.Code ?? ""),
     ).map(({ VpcPeeringConnectionId, Tags }) => byName(VpcPeeringConnectionId, Tags)),
   );
 };
 
 export const NETWORK_FINDERS: Finders = {
   "aws:ec2/vpc:Vpc": vpc,
-  "aws:ec2/vpcIpv4CidrBlockAssociation:VpcIpv4CidrBlockAssociation": secondaryRange,
+  "aws:ec2/vpcIpv4CidrBlockAssociation:VpcIpv4CidrBlockAssociation": secondaryCidr,
   "aws:ec2/subnet:Subnet": subnet,
   "aws:ec2/internetGateway:InternetGateway": internetGateway,
   "aws:ec2/eip:Eip": address,

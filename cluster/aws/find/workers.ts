@@ -1,4 +1,4 @@
-/** Finds groups, load balancers and DNS records: each by its name, or by its key where it has none. */
+/** Finds Auto Scaling groups, load balancers and DNS records by name or natural key. */
 import { paginateDescribeAutoScalingGroups } from "@aws-sdk/client-auto-scaling";
 import { paginateDescribeLaunchTemplates } from "@aws-sdk/client-ec2";
 import {
@@ -8,9 +8,9 @@ import {
   paginateDescribeListeners,
 } from "@aws-sdk/client-elastic-load-balancing-v2";
 import type { Candidate } from "../../../analysis/recovery/verdict.ts";
+import { plainName } from "../../../analysis/support/hosts.ts";
 import { orNone } from "../error.ts";
 import type { AwsSession } from "../session.ts";
-import { plainName } from "../facts.ts";
 import { readRecords } from "../zones.ts";
 import { byKey, byName, type Finder, type Finders } from "./finder.ts";
 
@@ -19,7 +19,7 @@ const launchTemplate: Finder = async (session, inputs) => {
   const pages = await session.pages("ec2:DescribeLaunchTemplates", (options) =>
     paginateDescribeLaunchTemplates(
       { client: session.ec2 },
-      // Not by `LaunchTemplateNames`: that is an error where there is none.
+      // `LaunchTemplateNames` would fail if the template does not exist.
       { Filters: [{ Name: "launch-template-name", Values: [name] }] },
       options,
     ),
@@ -43,7 +43,7 @@ const autoScalingGroup: Finder = async (session, inputs) => {
   );
 };
 
-/** Elastic Load Balancing tells tags by a call of their own. */
+/** Elastic Load Balancing returns tags through a separate call. */
 async function withTags(
   session: AwsSession,
   arns: readonly (string | undefined)[],
@@ -104,7 +104,7 @@ const listener: Finder = async (session, inputs) => {
   );
 };
 
-/** A record that leads elsewhere is somebody else's: the create was refused, or would have been. */
+/** A record that points elsewhere belongs to someone else, so Route 53 would have rejected the create. */
 const record: Finder = async (session, inputs) => {
   const [zoneId, name, type] = [inputs.text("zoneId"), inputs.text("name"), inputs.text("type")];
   const wanted = inputs.texts("records").map(plainName);
@@ -113,7 +113,7 @@ const record: Finder = async (session, inputs) => {
   );
   return found.map(({ values }) => ({
     ...byKey(`${zoneId}_${name}_${type}`),
-    ...(values.map(plainName).join() === wanted.join() ? {} : { differs: `leads to ${values.join(", ")}` }),
+    ...(values.map(plainName).join() === wanted.join() ? {} : { differs: `points to ${values.join(", ")}` }),
   }));
 };
 
