@@ -1,18 +1,25 @@
-/** Who reaches the API server, and by which address: this program itself, and clients outside of the cluster. */
+/** Conditions on how this program and external clients reach the API server. */
 import { z } from "zod";
 import { contains, parseRange } from "../vpc/ranges.ts";
 import type { SecurityGroupFacts } from "../aws.ts";
-import { condition, NOT_DECIDED } from "./condition.ts";
+import { defineRule } from "../finding.ts";
+import { condition } from "./condition.ts";
 
-/** The kubeconfig names no address in these ranges: machines there are to go, and the program would be cut off half-way. */
+const API_ADDRESS = defineRule({
+  code: "API-ADDRESS",
+  severity: "refuse",
+  rule: "the kubeconfig must use a name that moves with the API server, or the program loses access when the old machines are terminated",
+  repair: "point the kubeconfig to the API server's DNS name with kubectl config set-cluster",
+});
+
+/** The kubeconfig's server is not an address in these CIDRs. */
 export const apiStays = condition(
   z.strictObject({
     ranges: z.array(z.string()),
-    /** To use instead. */
+    /** The URL to use instead. */
     url: z.string(),
   }),
   ({ server }, { ranges, url }) => {
-    if (server === undefined) return NOT_DECIDED;
     const { hostname } = new URL(server);
     const address = parseRange(`${hostname}/32`);
     const within = ranges
@@ -20,59 +27,62 @@ export const apiStays = condition(
       .find((range) => address !== null && range !== null && contains(range, address));
     if (within === undefined || within === null) return [];
     return [
-      {
-        code: "API-ADDRESS",
-        severity: "refuse",
-        subject: "kubeconfig",
-        message: `calls the cluster at ${server}, an address in ${within.text}`,
-        rule: "machines there are to go; whoever moves them reaches the API server by a name that goes with them",
-        repair: `kubectl config set-cluster CLUSTER --server=${url} in that file`,
-      },
+      API_ADDRESS("kubeconfig", `points to ${server}, an address in ${within.text}`, {
+        repair: `run kubectl config set-cluster CLUSTER --server=${url} on that file`,
+      }),
     ];
   },
   ["server"],
 );
 
+const API_CLIENTS = defineRule({
+  code: "API-CLIENTS",
+  severity: "warn",
+  rule: "the new machines and their load balancer allow only both VPCs and the CIDRs in the config",
+  repair: "add the CIDR, or the part of it that has clients, to the config",
+});
+
 /**
- * Whoever may call the API server now may do so afterwards: ranges that this group lets in at the port, by itself or by the groups that it
- * lets in (its load balancer's), are among these. Warns only: a range may be let in for no client that is left.
+ * `ranges` cover every CIDR that the security group allows on the port, directly or through a referenced group such as its load
+ * balancer's. This only warns, because an allowed CIDR may no longer have clients.
  */
 export const apiClients = condition(
   z.strictObject({
-    /** Id of the security group of the machines as they are. */
+    /** The id of the old machines' security group. */
     securityGroup: z.string(),
     port: z.number(),
     ranges: z.array(z.string()),
-    /** Where in the config more can be named. */
+    /** The config path at which more CIDRs can be added. */
     setting: z.string(),
   }),
   ({ aws }, { securityGroup, port, ranges, setting }) => {
-    if (aws === undefined) return NOT_DECIDED;
     const own = aws.securityGroups.find(({ id }) => id === securityGroup);
     if (own === undefined) return [];
-    const behind = own.references.filter((one) => one.direction === "ingress" && isAt(one, port));
-    const groups = [own, ...aws.securityGroups.filter(({ id }) => behind.some((one) => one.groupId === id))];
+    const references = own.references.filter((one) => one.direction === "ingress" && coversPort(one, port));
+    const groups = [
+      own,
+      ...aws.securityGroups.filter(({ id }) => references.some((one) => one.groupId === id)),
+    ];
     const known = ranges.map(parseRange);
     const isKnown = (text: string): boolean => {
       const range = parseRange(text);
       return range !== null && known.some((one) => one !== null && contains(one, range));
     };
-    const admitted = groups.flatMap(({ admits = [] }) => admits.filter((one) => isAt(one, port)));
-    return [...new Set(admitted.map(({ range }) => range))]
+    const allowed = groups.flatMap(({ admits = [] }) => admits.filter((one) => coversPort(one, port)));
+    return [...new Set(allowed.map(({ range }) => range))]
       .filter((range) => !isKnown(range))
-      .map((range) => ({
-        code: "API-CLIENTS",
-        severity: "warn" as const,
-        subject: `clients in ${range}`,
-        message: `may call the API server at port ${port} now, and will not be let in where it moves`,
-        rule: "machines and load balancer in the new VPC let in both VPCs, and what the config names",
-        repair: `add ${range}, or the part of it that has clients, to ${setting}`,
-      }));
+      .map((range) =>
+        API_CLIENTS(
+          `clients in ${range}`,
+          `may call the API server on port ${port} now, but not after it has moved`,
+          { repair: `add ${range}, or the part of it that has clients, to ${setting}` },
+        ),
+      );
   },
   ["aws"],
 );
 
-const isAt = (
+const coversPort = (
   { protocol, ports }: Pick<SecurityGroupFacts["references"][number], "protocol" | "ports">,
   port: number,
 ): boolean =>

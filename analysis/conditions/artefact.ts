@@ -1,6 +1,7 @@
-/** Each artefact is there and right: the checks of analysis/artefacts/artefacts.ts, with what the live cluster says. */
+/** The condition that an artefact exists and matches the live cluster. */
 import { z } from "zod";
 import {
+  ARTEFACT,
   checkAfterDrainFile,
   checkCordonFile,
   checkCordonNote,
@@ -12,10 +13,11 @@ import {
 import type { Finding } from "../finding.ts";
 import { checkRunbook } from "../artefacts/runbook-check.ts";
 import { checkSkewDocument } from "../artefacts/skew-template.ts";
-import { condition, NOT_DECIDED } from "./condition.ts";
+import { required } from "../unread.ts";
+import { condition } from "./condition.ts";
 import type { Artefact } from "../world.ts";
 
-/** What one artefact has to fit. */
+/** What an artefact must match. */
 export const Expectation = z.discriminatedUnion("name", [
   z.strictObject({ name: z.literal("versions.json") }),
   z.strictObject({ name: z.literal("cordon.txt"), node: z.string() }),
@@ -33,7 +35,7 @@ export type ArtefactExpectation = z.output<typeof Expectation>;
 export const ARTEFACT_NAMES = Expectation.options.map((option) => option.shape.name.value);
 
 export interface ClusterVersions {
-  /** Null: not known, not compared. */
+  /** Null if unknown, which skips the comparison. */
   readonly server: string | null;
   /** Node name to kubelet version. */
   readonly nodes: Readonly<Record<string, string>>;
@@ -42,8 +44,7 @@ export interface ClusterVersions {
 export const artefact = condition(
   Expectation,
   (world, expectation) => {
-    const found = world.artefacts?.[expectation.name];
-    if (found === undefined) return NOT_DECIDED;
+    const found = required(world.artefacts[expectation.name]);
     const { cluster, nodes } = world.inventory;
     const versions = Object.fromEntries(nodes.map((node) => [node.name, node.kubeletVersion]));
     return checkArtefact(found, expectation, { server: cluster.serverVersion, nodes: versions });
@@ -57,7 +58,7 @@ export function checkArtefact(
   expectation: ArtefactExpectation,
   live: ClusterVersions,
 ): readonly Finding[] {
-  if (found === null) return [wrong(expectation.name, "is not there")];
+  if (found === null) return [ARTEFACT(expectation.name, "does not exist")];
   const { text } = found;
   const nodes = Object.keys(live.nodes);
   switch (expectation.name) {
@@ -71,7 +72,7 @@ export function checkArtefact(
     case "cordon-note.txt":
       return checkCordonNote(text);
     case "drain.txt":
-      // A node that held nothing to evict has nothing to list; what was evicted is held against the evidence.
+      // A node may have had nothing to evict. The evicted pods are compared with the evidence instead.
       return checkDrainFile(text, { node: expectation.node, evicted: [] });
     case "after-drain.txt":
       return checkAfterDrainFile(text, { node: expectation.node, nodes, replicas: expectation.replicas });
@@ -79,7 +80,7 @@ export function checkArtefact(
       return checkUncordonFile(text, { node: expectation.node });
     case "skew.yaml":
       if (found.yaml?.ok !== true)
-        return [wrong("skew.yaml", `is no YAML: ${found.yaml?.why ?? "it was not parsed"}`)];
+        return [ARTEFACT("skew.yaml", `is not valid YAML: ${found.yaml?.why ?? "it was not parsed"}`)];
       return checkSkewDocument(found.yaml.value).map((finding) => ({
         ...finding,
         subject: `skew.yaml ${finding.subject}`,
@@ -89,15 +90,4 @@ export function checkArtefact(
     case "rollout.json":
       return checkRolloutFile(text, nodes);
   }
-}
-
-function wrong(name: string, message: string): Finding {
-  return {
-    code: "ARTEFACT",
-    severity: "refuse",
-    subject: name,
-    message,
-    rule: "every stage leaves its artefacts",
-    repair: "run the stage that writes it again: pulumi up",
-  };
 }

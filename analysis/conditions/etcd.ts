@@ -1,39 +1,27 @@
 /** Conditions on etcd. */
 import { z } from "zod";
-import type { Finding } from "../finding.ts";
-import { condition, NOT_DECIDED } from "./condition.ts";
+import { ETCD_UNHEALTHY } from "../etcd/health.ts";
+import { plainEndpoint } from "../support/hosts.ts";
+import { condition } from "./condition.ts";
 
-/** etcdctl tells an endpoint as it was given it, with a scheme or without. */
-const plain = (endpoint: string): string => endpoint.replace(/^https?:\/\//, "").replace(/\/$/, "");
-
-/** Every endpoint that was asked answered, without errors, as a voter of one and the same cluster. */
+/** Every endpoint answers without errors, as a voter of the same cluster. */
 export const etcdHealthy = condition(
   z.strictObject({ endpoints: z.array(z.string()) }),
-  (world, { endpoints }) => {
-    const members = world.etcd;
-    if (members === undefined) return NOT_DECIDED;
-    const rule = "all members healthy, none a learner, one cluster, before anything that cannot be undone";
-    const finding = (subject: string, message: string): Finding => ({
-      code: "ETCD-UNHEALTHY",
-      severity: "hold",
-      subject,
-      message,
-      rule,
-      repair: "etcdctl endpoint status -w table; etcdctl member list -w table; mend that first",
-    });
-    const answered = new Set(members.map((member) => plain(member.endpoint)));
-    const silent = endpoints.filter((endpoint) => !answered.has(plain(endpoint)));
+  ({ etcd: members }, { endpoints }) => {
+    // etcdctl echoes each endpoint as it was given, with or without a scheme.
+    const answered = new Set(members.map((member) => plainEndpoint(member.endpoint)));
+    const silent = endpoints.filter((endpoint) => !answered.has(plainEndpoint(endpoint)));
     const clusters = [...new Set(members.map((member) => member.clusterId))];
     return [
-      ...silent.map((endpoint) => finding(`etcd ${endpoint}`, "does not answer")),
+      ...silent.map((endpoint) => ETCD_UNHEALTHY(`etcd ${endpoint}`, "does not answer")),
       ...members
         .filter((member) => member.isLearner)
-        .map((member) => finding(`etcd ${member.endpoint}`, "is a learner")),
+        .map((member) => ETCD_UNHEALTHY(`etcd ${member.endpoint}`, "is a learner")),
       ...members
         .filter((member) => member.errors.length > 0)
-        .map((member) => finding(`etcd ${member.endpoint}`, `reports ${member.errors.join("; ")}`)),
+        .map((member) => ETCD_UNHEALTHY(`etcd ${member.endpoint}`, `reports ${member.errors.join("; ")}`)),
       ...(clusters.length > 1
-        ? [finding("etcd", `answers come from ${clusters.length} clusters: ${clusters.join(", ")}`)]
+        ? [ETCD_UNHEALTHY("etcd", `answers come from ${clusters.length} clusters: ${clusters.join(", ")}`)]
         : []),
     ];
   },

@@ -1,34 +1,32 @@
-/** Conditions on the members of the control plane: their votes, their machines, their volumes. */
+/** Conditions on the members of the control plane: their votes, machines and volumes. */
 import { z } from "zod";
 import type { AwsFacts, EbsVolumeFacts, InstanceFacts } from "../aws.ts";
-import { refuse, warn, type Finding } from "../finding.ts";
+import { defineRule, UNDECIDED, type Finding } from "../finding.ts";
 import { memberFindings } from "../etcd/health.ts";
 import { mixedVersionFindings } from "../etcd/versions.ts";
 import { quorumFindings } from "../etcd/quorum.ts";
 import { instanceIdOf, placesKnown, vpcsNamed } from "../vpc/select.ts";
 import { drainAllowed } from "./drains.ts";
 import { vpcFindings } from "./vpc/selection.ts";
-import { condition, NOT_DECIDED } from "./condition.ts";
+import { notRead, required } from "../unread.ts";
+import { condition } from "./condition.ts";
 
 const Voters = z.number().int().min(1);
 
-/** So many voters, all of them healthy, in sync, of one cluster; no learner. `etcd`: and these, as they were reviewed. */
+/** etcd has exactly this many voters, all healthy, in sync and in one cluster, and no learner. */
 export const etcdMembers = condition(
   z.strictObject({
     voters: Voters,
-    /** Ids in hexadecimal. */
+    /** The ids at the time of the review, in hexadecimal. */
     etcd: z.strictObject({ clusterId: z.string(), members: z.array(z.string()) }).optional(),
   }),
-  ({ members, etcd: answers }, { voters, etcd }) =>
-    members === undefined || answers === undefined
-      ? NOT_DECIDED
-      : memberFindings({ members, answers }, { voters, etcd }),
+  ({ members, etcd: answers }, { voters, etcd }) => memberFindings({ members, answers }, { voters, etcd }),
   ["etcd", "members"],
 );
 
 /**
- * One member may be stopped: the others are healthy, and a quorum without it. It is healthy itself, unless an earlier attempt
- * has stopped it already: then nothing of its group is in the VPC that it leaves.
+ * The member can be stopped, because the others are healthy and form a quorum. The member itself must be healthy too, unless
+ * an earlier attempt already stopped it, so that its group has no instance in the VPC `from`.
  */
 export const memberMovable = condition(
   z.strictObject({
@@ -38,20 +36,19 @@ export const memberMovable = condition(
     group: z.string(),
     /** The VPC that it leaves, by its tag `Name`. */
     from: z.string(),
-    /** Whatever state it is in: moving it back is the way out for one that does not come up. */
+    /** Accepts an unhealthy member, because moving it back is the remedy if it does not start. */
     mayBeDown: z.boolean(),
   }),
   ({ aws, members, etcd: answers }, { voters, member, group, from, mayBeDown }) => {
-    if (aws === undefined || members === undefined || answers === undefined) return NOT_DECIDED;
-    const left = !instancesOf(aws, group).some(
+    const stopped = !instancesOf(aws, group).some(
       (one) => one.state !== "shutting-down" && isIn(aws, one, from),
     );
-    const except = left || mayBeDown ? member : undefined;
+    const except = stopped || mayBeDown ? member : undefined;
     const findings = [
       ...vpcFindings(vpcsNamed(aws, from).length, from),
       ...memberFindings({ members, answers }, { voters, except }),
     ];
-    // Of healthy members there may be too few; of others one may be silent for a moment only.
+    // A member may be down only briefly, so wait for it instead of refusing for lack of a quorum.
     if (findings.length > 0) return findings;
     return [
       ...quorumFindings({ members, steps: [{ kind: "stop", name: member }], freshSnapshot: true }),
@@ -61,65 +58,74 @@ export const memberMovable = condition(
   ["aws", "etcd", "members"],
 );
 
-/** Nothing forbids for good the drain of a member's machines in the VPC that it leaves. */
+/** Nothing permanently blocks the drain of a member's machines in the VPC `from`. */
 export const memberDrainable = condition(
   z.strictObject({ groups: z.array(z.string()), from: z.string(), acknowledge: z.array(z.string()) }),
   (world, { groups, from, acknowledge }) => {
     const { aws, inventory } = world;
-    if (aws === undefined || !placesKnown(inventory)) return NOT_DECIDED;
+    if (!placesKnown(inventory)) notRead();
     const machines = groups.flatMap((group) => instancesOf(aws, group)).filter((one) => isIn(aws, one, from));
     const nodes = inventory.nodes
       .filter((node) => machines.some(({ id }) => id === instanceIdOf(node)))
       .map(({ name }) => name);
     const findings = drainAllowed.judge(world, { nodes, acknowledge });
-    if (findings === NOT_DECIDED) return NOT_DECIDED;
     // The drain itself waits for a budget that is used up. A gate that waited would block the way back of a broken member.
     return findings.map((one): Finding =>
-      one.severity === "hold" && one.code !== "NOT-DECIDED" ? { ...one, severity: "warn" } : one,
+      one.severity === "hold" && one.code !== UNDECIDED.code ? { ...one, severity: "warn" } : one,
     );
   },
   ["aws"],
 );
 
+export const MEMBER_PLACE = defineRule({
+  code: "MEMBER-PLACE",
+  severity: "hold",
+  rule: "each Auto Scaling group of a control-plane member must have exactly one instance, running in the expected VPC",
+  repair: "check the group with aws autoscaling describe-scaling-activities",
+});
+
 /** Each of these groups has one instance, and it runs in this VPC. */
 export const membersIn = condition(
   z.strictObject({ groups: z.array(z.string()), vpc: z.string() }),
-  ({ aws }, { groups, vpc }) => {
-    if (aws === undefined) return NOT_DECIDED;
-    return [
-      ...vpcFindings(vpcsNamed(aws, vpc).length, vpc),
-      ...groups.flatMap((group): Finding[] => {
-        const instances = instancesOf(aws, group);
-        const [first] = instances;
-        if (instances.length === 1 && first?.state === "running" && isIn(aws, first, vpc)) return [];
-        return [
-          {
-            code: "MEMBER-PLACE",
-            severity: "hold",
-            subject: `Auto Scaling group ${group}`,
-            message: instances.length === 0 ? "has no instance" : instancesText(aws, instances),
-            rule: `each group of a member of the control plane has one instance, here running in VPC ${vpc}`,
-            repair: `aws autoscaling describe-scaling-activities --auto-scaling-group-name '${group}'`,
-          },
-        ];
-      }),
-    ];
-  },
+  ({ aws }, { groups, vpc }) => [
+    ...vpcFindings(vpcsNamed(aws, vpc).length, vpc),
+    ...groups.flatMap((group): Finding[] => {
+      const instances = instancesOf(aws, group);
+      const [first] = instances;
+      if (instances.length === 1 && first?.state === "running" && isIn(aws, first, vpc)) return [];
+      const found = instances.length === 0 ? "has no instance" : instancesText(aws, instances);
+      return [
+        MEMBER_PLACE(`Auto Scaling group ${group}`, `${found}; expected one running instance in VPC ${vpc}`, {
+          repair: `aws autoscaling describe-scaling-activities --auto-scaling-group-name '${group}'`,
+        }),
+      ];
+    }),
+  ],
   ["aws"],
 );
 
-/**
- * The volume with a member's data is in the zone in which the member runs, and attached to nothing but an instance of the
- * member's group, to one at most.
- */
+export const MEMBER_VOLUME = defineRule({
+  code: "MEMBER-VOLUME",
+  severity: "refuse",
+  rule: "a member's data must be on one volume that moves with it: in the member's zone, and attached to only one of its instances at a time",
+  repair: "compare the config with `aws ec2 describe-volumes`",
+});
+
+const MEMBER_VOLUME_KEY = defineRule({
+  code: "MEMBER-VOLUME-KEY",
+  severity: "warn",
+  rule: "attaching an encrypted volume needs its KMS key, also when the member moves back",
+  repair: "check that the key is enabled, and that the machine's role may use it",
+});
+
+/** The member's data volume is in its zone, and is either detached or attached to one instance of its group. */
 export const memberVolume = condition(
   z.strictObject({ volume: z.string(), zone: z.string(), group: z.string() }),
   ({ aws }, { volume: id, zone, group }) => {
-    if (aws?.volumes === undefined) return NOT_DECIDED;
-    const volume = aws.volumes.find((one) => one.id === id);
+    const volume = required(aws.volumes).find((one) => one.id === id);
     return volume === undefined
-      ? [volumeFinding(id, "is not there", "compare the config with `aws ec2 describe-volumes`")]
-      : [...zoneFindings(volume, zone), ...attachmentFindings(aws, volume, group), ...keyWarnings(volume)];
+      ? [MEMBER_VOLUME(`volume ${id}`, "does not exist")]
+      : [...zoneFindings(volume, zone), ...attachmentFindings(aws, volume, group), ...keyFindings(volume)];
   },
   ["aws"],
 );
@@ -128,17 +134,13 @@ export const memberVolume = condition(
  * The key's state and policy are not read. An attached volume keeps working with an unusable key, so a healthy member proves nothing.
  * Sources: KMS developer guide, "Enable and disable keys"; EBS user guide, "Requirements for Amazon EBS encryption".
  */
-const keyWarnings = ({ id, kmsKey }: EbsVolumeFacts): Finding[] =>
+const keyFindings = ({ id, kmsKey }: EbsVolumeFacts): Finding[] =>
   kmsKey === undefined
     ? []
     : [
-        warn(
-          "MEMBER-VOLUME-KEY",
-          `volume ${id}`,
-          `is encrypted with ${kmsKey}, which was not checked`,
-          "attaching an encrypted volume needs its key, on the way back too",
-          keyRepair(kmsKey),
-        ),
+        MEMBER_VOLUME_KEY(`volume ${id}`, `is encrypted with ${kmsKey}, which was not checked`, {
+          repair: keyRepair(kmsKey),
+        }),
       ];
 
 export const keyRepair = (key: string): string =>
@@ -148,62 +150,47 @@ const zoneFindings = (volume: EbsVolumeFacts, zone: string): Finding[] =>
   volume.zone === zone
     ? []
     : [
-        volumeFinding(
-          volume.id,
-          `is in ${volume.zone}, and its member in ${zone}`,
-          `give the member the zone ${volume.zone}, and both VPCs a subnet there`,
-        ),
+        MEMBER_VOLUME(`volume ${volume.id}`, `is in ${volume.zone}, but its member is in ${zone}`, {
+          repair: `set the member's zone to ${volume.zone}, and give both VPCs a subnet in that zone`,
+        }),
       ];
 
-/** What forbids to touch the member: another machine may be writing to its volume, or the volume would go with its machine. */
+/** Reports a volume that another machine may be writing to, or that would be deleted with its instance. */
 export function attachmentFindings(
   aws: Pick<AwsFacts, "instances">,
   volume: EbsVolumeFacts,
   group: string,
 ): Finding[] {
+  const subject = `volume ${volume.id}`;
   const holders = volume.attachments.map(({ instanceId }) => instanceId);
-  const strangers = holders.flatMap((id) => {
+  const foreign = holders.flatMap((id) => {
     const holder = aws.instances.find((one) => one.id === id);
     return holder?.group === group ? [] : [{ id, known: holder !== undefined }];
   });
   const lost = volume.attachments.filter(({ deletedWithInstance }) => deletedWithInstance);
   if (holders.length > 1)
     return [
-      volumeFinding(
-        volume.id,
-        `is attached to ${holders.join(" and ")}`,
-        "end all but the one whose etcd runs; then see with `etcdutl snapshot status` that its data is whole",
-      ),
+      MEMBER_VOLUME(subject, `is attached to ${holders.join(" and ")}`, {
+        repair:
+          "terminate all but the instance that runs etcd, then verify the data with `etcdutl snapshot status`",
+      }),
     ];
   return [
-    ...strangers.map(({ id, known }): Finding => ({
-      ...volumeFinding(
-        volume.id,
-        `is attached to ${id}, which is no instance of group ${group}`,
-        "see what this instance does with it, and detach it there",
-      ),
-      // One that has just ended is listed no more, and its volume is let go of a moment later.
-      severity: known ? "refuse" : "hold",
-    })),
+    ...foreign.map(({ id, known }) =>
+      MEMBER_VOLUME(subject, `is attached to ${id}, which is not an instance of group ${group}`, {
+        // A terminated instance is no longer listed, and its volume detaches a moment later.
+        severity: known ? "refuse" : "hold",
+        repair: "find out what that instance does with the volume, then detach it",
+      }),
+    ),
     // Source: EC2 user guide, "Preserve data when an instance is terminated".
     ...lost.map(({ instanceId: id }) =>
-      volumeFinding(
-        volume.id,
-        `would be deleted with ${id}`,
-        `aws ec2 modify-instance-attribute --instance-id ${id} --block-device-mappings with DeleteOnTermination false for its device`,
-      ),
+      MEMBER_VOLUME(subject, `would be deleted with ${id}`, {
+        repair: `set DeleteOnTermination to false for its device: aws ec2 modify-instance-attribute --instance-id ${id} --block-device-mappings …`,
+      }),
     ),
   ];
 }
-
-const volumeFinding = (id: string, message: string, repair: string): Finding =>
-  refuse(
-    "MEMBER-VOLUME",
-    `volume ${id}`,
-    message,
-    "the data of a member is on one volume, in the member's zone, used by one instance at a time",
-    repair,
-  );
 
 const instancesOf = ({ instances }: AwsFacts, group: string): InstanceFacts[] =>
   instances.filter((one) => one.group === group);

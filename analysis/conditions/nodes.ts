@@ -1,6 +1,6 @@
 /** Conditions on nodes. */
 import { z } from "zod";
-import type { Finding } from "../finding.ts";
+import { defineRule, type Finding } from "../finding.ts";
 import type { NodeFacts } from "../inventory.ts";
 import { nearest } from "../support/suggest.ts";
 import { compareVersions, readVersion } from "../versions/versions.ts";
@@ -9,7 +9,14 @@ import { quoteList } from "../support/text.ts";
 
 const Nodes = z.strictObject({ nodes: z.array(z.string()) });
 
-/** The nodes that the config names are there. */
+export const NODE_UNKNOWN = defineRule({
+  code: "NODE-UNKNOWN",
+  severity: "refuse",
+  rule: "every node that is named must exist in the cluster",
+  repair: "use a name that `kubectl get nodes` shows",
+});
+
+/** The nodes that the config names exist. */
 export const nodesExist = condition(
   z.strictObject({ nodes: z.array(z.strictObject({ name: z.string(), path: z.string() })) }),
   (world, { nodes }) => {
@@ -18,127 +25,121 @@ export const nodesExist = condition(
       .filter((node) => !names.includes(node.name))
       .map((node): Finding => {
         const suggestion = nearest(node.name, names);
-        return {
-          code: "NODE-UNKNOWN",
-          severity: "refuse",
-          subject: node.path,
-          message: `the cluster has no node '${node.name}'`,
-          rule: `its nodes: ${names.slice(0, 20).join(", ")}${names.length > 20 ? ` and ${names.length - 20} more` : ""}`,
-          repair: suggestion === null ? "name a node of this cluster" : `did you mean '${suggestion}'?`,
-        };
+        const known = `${names.slice(0, 20).join(", ")}${names.length > 20 ? ` and ${names.length - 20} more` : ""}`;
+        return NODE_UNKNOWN(node.path, `the cluster has no node '${node.name}'; its nodes are ${known}`, {
+          repair: suggestion === null ? undefined : `did you mean '${suggestion}'?`,
+        });
       });
   },
 );
+
+const NODE_NOT_READY = defineRule({
+  code: "NODE-NOT-READY",
+  severity: "hold",
+  rule: "every node must be Ready before a step starts, and before it counts as done",
+  repair: "check the node's kubelet",
+});
 
 /** Every node of the cluster reports Ready. */
 export const nodesReady = condition(z.strictObject({}), (world) =>
   world.inventory.nodes
     .filter((node) => !node.ready)
     .map((node) =>
-      hold(
-        "NODE-NOT-READY",
-        node,
-        "is not Ready",
-        "no step starts or counts as done while a node is not Ready",
-        `look at its kubelet: kubectl describe node ${node.name}`,
-      ),
+      NODE_NOT_READY(`Node ${node.name}`, "is not Ready", {
+        repair: `check its kubelet: kubectl describe node ${node.name}`,
+      }),
     ),
 );
 
-/** No node is cordoned but the ones allowed to be. */
+const NODE_CORDONED = defineRule({
+  code: "NODE-CORDONED",
+  severity: "hold",
+  rule: "only the nodes that the stage works on may be cordoned",
+  repair: "find out who cordoned the node and why, then uncordon it",
+});
+
+/** No node is cordoned, except the allowed ones. */
 export const onlyCordoned = condition(
   z.strictObject({ allowed: z.array(z.string()) }),
   (world, { allowed }) =>
     world.inventory.nodes
       .filter((node) => node.unschedulable && !allowed.includes(node.name))
       .map((node) =>
-        hold(
-          "NODE-CORDONED",
-          node,
-          "is cordoned",
-          allowed.length === 0
-            ? "no node may be cordoned here"
-            : `only ${quoteList(allowed)} may be cordoned here`,
-          `find out who did it and why; then kubectl uncordon ${node.name}`,
+        NODE_CORDONED(
+          `Node ${node.name}`,
+          `is cordoned, but ${allowed.length === 0 ? "no node" : `only ${quoteList(allowed)}`} may be at this stage`,
+          { repair: `find out who cordoned it and why, then run kubectl uncordon ${node.name}` },
         ),
       ),
 );
 
+const NODE_SCHEDULABLE = defineRule({
+  code: "NODE-SCHEDULABLE",
+  severity: "hold",
+  rule: "a node that the plan has cordoned must stay cordoned until the plan uncordons it",
+  repair: "cordon the node",
+});
+
 /** These nodes are cordoned. */
 export const cordoned = condition(Nodes, (world, { nodes }) =>
-  ofEach(world.inventory.nodes, nodes, (node) =>
+  eachNode(world.inventory.nodes, nodes, (node) =>
     node.unschedulable
       ? null
-      : hold(
-          "NODE-SCHEDULABLE",
-          node,
-          "is schedulable",
-          "it has to be cordoned here",
-          `kubectl cordon ${node.name}`,
-        ),
+      : NODE_SCHEDULABLE(`Node ${node.name}`, "is schedulable", { repair: `kubectl cordon ${node.name}` }),
   ),
 );
+
+const NODE_VERSION = defineRule({
+  code: "NODE-VERSION",
+  severity: "hold",
+  rule: "the rollout continues only when each upgraded node reports the target version",
+  repair: "check the node's kubelet, then run `pulumi up` again to resume",
+});
 
 /** These nodes report this kubelet version. */
 export const kubeletVersion = condition(Nodes.extend({ version: z.string() }), (world, { nodes, version }) =>
-  ofEach(world.inventory.nodes, nodes, (node) =>
+  eachNode(world.inventory.nodes, nodes, (node) =>
     readVersion(node.kubeletVersion).ok && compareVersions(node.kubeletVersion, version) === 0
       ? null
-      : hold(
-          "NODE-VERSION",
-          node,
-          `reports kubelet ${node.kubeletVersion}`,
-          `the rollout goes on when it reports ${version}`,
-          `look at the kubelet of ${node.name}; \`pulumi up\` again goes on from here`,
-        ),
+      : NODE_VERSION(`Node ${node.name}`, `reports kubelet ${node.kubeletVersion}, not ${version}`),
   ),
 );
 
-/** Each node carries its value of this label. */
+const NODE_LABEL = defineRule({
+  code: "NODE-LABEL",
+  severity: "hold",
+  rule: "each node must have the label that the plan gives it",
+  repair: "run pulumi up",
+});
+
+/** Each node has the given value for this label. */
 export const nodesLabelled = condition(
   z.strictObject({ key: z.string(), values: z.record(z.string(), z.string()) }),
   (world, { key, values }) =>
-    ofEach(world.inventory.nodes, Object.keys(values), (node) =>
+    eachNode(world.inventory.nodes, Object.keys(values), (node) =>
       node.labels[key] === values[node.name]
         ? null
-        : hold(
-            "NODE-LABEL",
-            node,
-            `has ${key}=${node.labels[key] ?? "(none)"}`,
-            `the plan is written on the nodes: ${key}=${values[node.name] ?? ""}`,
-            "pulumi up",
+        : NODE_LABEL(
+            `Node ${node.name}`,
+            `has ${key}=${node.labels[key] ?? "(none)"}, expected ${key}=${values[node.name] ?? ""}`,
           ),
     ),
 );
 
-/** A node that is not there does not hold what is demanded of it: a condition must never hold for want of nodes. */
-function ofEach(
+const NODE_ABSENT = defineRule({
+  code: "NODE-ABSENT",
+  severity: "hold",
+  rule: "a requirement on a node is not met if the node is missing",
+  repair: "bring the node back, or review the plan without it",
+});
+
+function eachNode(
   nodes: readonly NodeFacts[],
   names: readonly string[],
-  look: (node: NodeFacts) => Finding | null,
+  judge: (node: NodeFacts) => Finding | null,
 ): Finding[] {
   return names.flatMap((name) => {
     const node = nodes.find((one) => one.name === name);
-    const found =
-      node === undefined
-        ? hold(
-            "NODE-ABSENT",
-            { name },
-            "is not in the cluster",
-            "what is demanded of a node is not given by its absence",
-            "bring the node back, or review the plan without it",
-          )
-        : look(node);
-    return found === null ? [] : [found];
+    return node === undefined ? NODE_ABSENT(`Node ${name}`, "is not in the cluster") : (judge(node) ?? []);
   });
-}
-
-function hold(
-  code: string,
-  node: Pick<NodeFacts, "name">,
-  message: string,
-  rule: string,
-  repair: string,
-): Finding {
-  return { code, severity: "hold", subject: `Node ${node.name}`, message, rule, repair };
 }

@@ -1,35 +1,32 @@
-/** What conditions on a Service and its pods share. */
-import type { Finding } from "../finding.ts";
+/** Helpers for conditions on a Service and its pods. */
+import { defineRule, type Finding } from "../finding.ts";
 import type { Inventory, PodFacts, ServiceFacts } from "../inventory.ts";
 import { nearest } from "../support/suggest.ts";
-import { NOT_DECIDED } from "./condition.ts";
+import { required } from "../unread.ts";
 
-/** Judges a Service that is there; its absence is a finding of its own. */
+export const SERVICE_ABSENT = defineRule({
+  code: "SERVICE-ABSENT",
+  severity: "refuse",
+  rule: "the Service that selects the ingress controller's pods must already exist, because the plan does not create it",
+  repair: "name it in the config as kubectl get services -A shows it",
+});
+
+/** Calls `judge` with the Service, or reports that it is missing. */
 export function onService(
   inventory: Inventory,
   { namespace, service }: { readonly namespace: string; readonly service: string },
-  judge: (service: ServiceFacts) => readonly Finding[] | typeof NOT_DECIDED,
-): readonly Finding[] | typeof NOT_DECIDED {
-  const { services } = inventory;
-  if (services === undefined) return NOT_DECIDED;
+  judge: (service: ServiceFacts) => readonly Finding[],
+): readonly Finding[] {
+  const services = required(inventory.services);
   const found = services.find((one) => one.namespace === namespace && one.name === service);
   if (found !== undefined) return judge(found);
   const names = services.map((one) => `${one.namespace}/${one.name}`);
   const suggestion = nearest(`${namespace}/${service}`, names);
-  return [
-    {
-      code: "SERVICE-ABSENT",
-      severity: "refuse",
-      subject: `Service ${namespace}/${service}`,
-      message: "is not there",
-      rule: "the Service in front of the ingress controller's pods exists; this plan does not make it",
-      repair:
-        suggestion === null ? "name it as kubectl get services -A shows it" : `did you mean '${suggestion}'?`,
-    },
-  ];
+  const repair = suggestion === null ? undefined : `did you mean '${suggestion}'?`;
+  return [SERVICE_ABSENT(`Service ${namespace}/${service}`, "does not exist", { repair })];
 }
 
-/** Those that are not at their end; a Service without a selector has none that it knows. */
+/** The pods that a Service selects, except finished ones. A Service without a selector has none. */
 export function servicePods(
   { pods }: Pick<Inventory, "pods">,
   { namespace, selector }: Pick<ServiceFacts, "namespace" | "selector">,
@@ -45,5 +42,5 @@ export function servicePods(
   );
 }
 
-/** A Ready endpoint: one that is on its way out gets no new connection. */
+/** A terminating pod gets no new connections, even while it is Ready. */
 export const isServing = ({ ready, terminating }: PodFacts): boolean => ready && !terminating;

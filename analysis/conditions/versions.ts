@@ -1,45 +1,53 @@
 /** Conditions on versions. */
 import { z } from "zod";
 import { etcdUpgradeFindings } from "../etcd/upgrade.ts";
-import type { Finding } from "../finding.ts";
-import type { Inventory } from "../inventory.ts";
+import { BOUND_NODE } from "../documents/bound.ts";
+import { defineRule, type Finding } from "../finding.ts";
+import { apiservers, apiserversOf, kubeletsOf } from "../versions/running.ts";
 import { checkComponents } from "../versions/skew.ts";
 import { checkUpgradePath } from "../versions/upgrade-path.ts";
 import { atLeast, compareVersions, readVersion } from "../versions/versions.ts";
-import { condition, NOT_DECIDED } from "./condition.ts";
+import { notRead } from "../unread.ts";
+import { condition } from "./condition.ts";
 
 /** The target is one step away, no kubelet would fall out of its window, and etcd can follow. */
 export const upgradePath = condition(
   z.strictObject({
     target: z.string(),
-    /** Leaves etcd out of the judgement. */
+    /** Skips the rules for etcd. */
     skipEtcd: z.boolean().optional(),
     acceptEtcdFrom: z.string().optional(),
   }),
   ({ inventory, kubeadm }, { target, skipEtcd = false, acceptEtcdFrom }) => {
     const current = apiserversOf(inventory).map(({ version }) => version);
-    const kubelets = inventory.nodes.map((node) => ({ name: node.name, version: node.kubeletVersion }));
-    const path = checkUpgradePath({ current, target, kubelets });
-    // A control plane that is under way must be able to resume. The command looks at etcd again before it runs kubeadm.
+    const path = checkUpgradePath({ current, target, kubelets: kubeletsOf(inventory) });
+    // A half-finished upgrade must be able to resume. The command checks etcd again before it runs kubeadm.
     const begun = current.some(
       (version) => readVersion(version).ok && readVersion(target).ok && atLeast(version, target),
     );
     if (skipEtcd || begun) return path;
     return [...path, ...etcdUpgradeFindings({ inventory, kubeadm }, target, acceptEtcdFrom)];
   },
+  ["kubeadm"],
 );
 
+const SERVER_VERSION = defineRule({
+  code: "SERVER-VERSION",
+  severity: "hold",
+  rule: "the control plane must run the target version before any kubelet does",
+  repair: "finish the control plane's stages first, and check the machine's static pods with crictl ps -a",
+});
+
 /**
- * The API servers on these machines are at this version. Which one answers through a load balancer is chance, so each
- * is told by its static pod, as kubeadm names it (kube-apiserver-NODE); a control plane without such pods is asked
- * itself, if it is a single one.
+ * The API servers on these nodes run this version. A load balancer may pick any server, so the versions come from their static
+ * pods. Without static pods, only a single server can be checked, by the version that it reports.
  */
 export const controlPlaneVersion = condition(
   z.strictObject({ nodes: z.array(z.string()).min(1), version: z.string() }),
   ({ inventory }, { nodes, version }) => {
     const servers = apiservers(inventory);
-    if (servers.length === 0 && nodes.length > 1) return NOT_DECIDED;
-    const asked =
+    if (servers.length === 0 && nodes.length > 1) notRead();
+    const found =
       servers.length === 0
         ? [{ name: "API server", version: inventory.cluster.serverVersion }]
         : nodes.map(
@@ -49,75 +57,31 @@ export const controlPlaneVersion = condition(
                 version: null,
               },
           );
-    return asked
+    return found
       .filter((server) => server.version === null || compareVersions(server.version, version) !== 0)
-      .map((server): Finding => ({
-        code: "SERVER-VERSION",
-        severity: "hold",
-        subject: server.name,
-        message: server.version === null ? "is not there, or not Ready" : `is at ${server.version}`,
-        rule: `the control plane is at ${version} before any kubelet is`,
-        repair:
-          "finish the stages of the control plane first; look at the machine's static pods: crictl ps -a",
-      }));
+      .map((server) =>
+        SERVER_VERSION(
+          server.name,
+          `${server.version === null ? "is missing or not Ready" : `is at ${server.version}`}, expected ${version}`,
+        ),
+      );
   },
 );
 
-interface ApiServer {
-  readonly name: string;
-  readonly node: string;
-  /** Null: not Ready. */
-  readonly version: string | null;
-}
-
-/** By their static pods; empty where the control plane runs in another way. */
-export function apiservers({ pods }: Inventory): ApiServer[] {
-  return pods
-    .filter(
-      (pod) =>
-        pod.namespace === "kube-system" && pod.mirror && pod.name === `kube-apiserver-${pod.nodeName ?? ""}`,
-    )
-    .map((pod) => ({
-      name: `API server on ${pod.nodeName ?? ""}`,
-      node: pod.nodeName ?? "",
-      version: pod.ready ? versionOfImage(pod.images ?? [], "kube-apiserver") : null,
-    }));
-}
-
-/**
- * `registry.k8s.io/kube-apiserver:v1.35.4` (a digest may follow) is v1.35.4. A tag has no `+`, so that v1.27.5+vmware.1 is `v1.27.5_vmware.1`
- * there; and AKS counts its own builds, as in `v1.24.9.2`.
- */
-export function versionOfImage(images: readonly string[], component: string): string | null {
-  for (const image of images) {
-    const [, name, tag] = /([^/:]+):(v[^@/]+)(?:@.*)?$/.exec(image) ?? [];
-    if (name !== component || tag === undefined) continue;
-    const version = tag.replace("_", "+");
-    return readVersion(version).ok ? version : (/^v\d+\.\d+\.\d+/.exec(tag)?.[0] ?? null);
-  }
-  return null;
-}
-
-/** All API servers that can be told apart, else the one that answers. */
-export function apiserversOf(inventory: Inventory): { name: string; version: string }[] {
-  const told = apiservers(inventory).flatMap(({ name, version }) =>
-    version === null ? [] : [{ name, version }],
-  );
-  return told.length > 0 ? told : [{ name: "API server", version: inventory.cluster.serverVersion }];
-}
-
 /** Every kubelet is in the window of the API servers. */
 export const skewSupported = condition(z.strictObject({}), ({ inventory }) =>
-  checkComponents({
-    apiservers: apiserversOf(inventory),
-    kubelets: inventory.nodes.map((node) => ({ name: node.name, version: node.kubeletVersion })),
-  }),
+  checkComponents({ apiservers: apiserversOf(inventory), kubelets: kubeletsOf(inventory) }),
 );
 
-/**
- * The nodes are those that the plan was made for. A new node at the target version or newer needs no upgrade and only
- * gets a word; an older one would be left behind.
- */
+const NODE_JOINED = defineRule({
+  code: "NODE-JOINED",
+  severity: "hold",
+  rule: "every node must be part of the rollout, unless it already runs the target version or a newer one",
+  repair:
+    "go back to the stage 'inventory' if that is still possible. Otherwise remove the node, or replace it with one at the target version",
+});
+
+/** The cluster has the nodes that the plan was reviewed for. */
 export const nodesAsReviewed = condition(
   z.strictObject({ nodes: z.record(z.string(), z.string()), target: z.string() }),
   ({ inventory }, { nodes, target }): Finding[] => {
@@ -125,19 +89,15 @@ export const nodesAsReviewed = condition(
     const changed = Object.entries(nodes).flatMap(([name, uid]): Finding[] => {
       const node = live.get(name);
       if (node?.uid === uid) return [];
+      const message =
+        node === undefined
+          ? "has been deleted since the inventory"
+          : "has been replaced since the inventory (its UID differs)";
       return [
-        {
-          code: "BOUND-NODE",
-          severity: "refuse",
-          subject: `Node ${name}`,
-          message:
-            node === undefined
-              ? "is gone since the inventory"
-              : "is another node than the inventory saw (its UID differs)",
-          rule: "a plan is bound to the UIDs of its nodes: a name alone may be reused",
+        BOUND_NODE(`Node ${name}`, message, {
           repair:
-            "bring the node back, or go back to the stage 'inventory' while that is possible, and review the plan again",
-        },
+            "bring the node back. Or go back to the stage 'inventory', if that is still possible, and review the plan again",
+        }),
       ];
     });
     const joined = inventory.nodes
@@ -145,16 +105,12 @@ export const nodesAsReviewed = condition(
       .map((node): Finding => {
         const kubelet = readVersion(node.kubeletVersion);
         const behind = !kubelet.ok || !atLeast(kubelet.version, target);
-        return {
-          code: "NODE-JOINED",
-          severity: behind ? "hold" : "warn",
-          subject: `Node ${node.name}`,
-          message: `joined after the inventory, with kubelet ${node.kubeletVersion}`,
-          rule: "every node of the cluster is in the rollout, or needs no upgrade",
-          repair: behind
-            ? "go back to the stage 'inventory' while that is possible; else remove the node, or replace it by one at the target version"
-            : "nothing",
-        };
+        const message = `joined after the inventory, with kubelet ${node.kubeletVersion}`;
+        return NODE_JOINED(
+          `Node ${node.name}`,
+          message,
+          behind ? {} : { severity: "warn", repair: "no action is needed" },
+        );
       });
     return [...changed, ...joined];
   },

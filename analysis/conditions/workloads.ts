@@ -1,33 +1,38 @@
-/** Conditions on workloads and budgets. */
+/** Conditions on workloads and PodDisruptionBudgets. */
 import { z } from "zod";
 import { desiredHealthy } from "../budgets/budgets.ts";
-import type { Finding } from "../finding.ts";
-import { condition, NOT_DECIDED } from "./condition.ts";
+import { defineRule, type Finding } from "../finding.ts";
+import { required } from "../unread.ts";
+import { condition } from "./condition.ts";
 
-/** Annotation on the namespace of the drill: without it a namespace is somebody else's. */
+/** The annotation that marks the drill's namespace as created by this program. */
 export const OWN_NAMESPACE = { key: "cluster-migration/made-for", value: "drill" } as const;
 
-/** The namespace is free, or was made by this program: it goes with all that is in it when the stack goes back. */
+const NAMESPACE_TAKEN = defineRule({
+  code: "NAMESPACE-TAKEN",
+  severity: "refuse",
+  rule: "the drill's namespace must belong to the stack, because going back deletes it with everything in it",
+  repair: "choose another namespace: pulumi config set --path upgrade.drill.namespace NAME",
+});
+
+/** The namespace does not exist, or this program created it. */
 export const namespaceOwn = condition(
   z.strictObject({ namespace: z.string() }),
   ({ inventory }, { namespace }) => {
-    if (inventory.namespaces === undefined) return NOT_DECIDED;
-    const found = inventory.namespaces.find((one) => one.name === namespace);
+    const found = required(inventory.namespaces).find((one) => one.name === namespace);
     if (found === undefined || found.annotations[OWN_NAMESPACE.key] === OWN_NAMESPACE.value) return [];
-    return [
-      {
-        code: "NAMESPACE-TAKEN",
-        severity: "refuse",
-        subject: `Namespace ${namespace}`,
-        message: "is there already, and this program has not made it",
-        rule: "going back deletes the namespace of the drill with everything in it: it must be the stack's own",
-        repair: "choose another: pulumi config set --path upgrade.drill.namespace NAME",
-      },
-    ];
+    return [NAMESPACE_TAKEN(`Namespace ${namespace}`, "already exists, and this program did not create it")];
   },
 );
 
-/** This workload has as many Ready pods as it asks for, and at least so many. */
+const WORKLOAD_NOT_READY = defineRule({
+  code: "WORKLOAD-NOT-READY",
+  severity: "hold",
+  rule: "all replicas of a workload must be Ready before and after a step",
+  repair: "find the cause with kubectl describe",
+});
+
+/** The workload has exactly this many replicas, and all are Ready. */
 export const workloadReady = condition(
   z.strictObject({ namespace: z.string(), kind: z.string(), name: z.string(), replicas: z.number() }),
   (world, { namespace, kind, name, replicas }): Finding[] => {
@@ -36,18 +41,14 @@ export const workloadReady = condition(
     );
     if (workload !== undefined && workload.replicas === replicas && workload.readyReplicas === replicas)
       return [];
+    const state =
+      workload === undefined
+        ? "does not exist"
+        : `${workload.readyReplicas} of ${workload.replicas ?? 0} pods are Ready`;
     return [
-      {
-        code: "WORKLOAD-NOT-READY",
-        severity: "hold",
-        subject: `${kind} ${namespace}/${name}`,
-        message:
-          workload === undefined
-            ? "is not there"
-            : `${workload.readyReplicas} of ${workload.replicas ?? 0} pods are Ready`,
-        rule: `${replicas} Ready pods`,
+      WORKLOAD_NOT_READY(`${kind} ${namespace}/${name}`, `${state}; expected ${replicas} Ready pods`, {
         repair: `kubectl -n ${namespace} describe ${kind.toLowerCase()} ${name}`,
-      },
+      }),
     ];
   },
 );
@@ -56,84 +57,80 @@ export const workloadReady = condition(
 export const workloadsReady = condition(z.strictObject({}), (world) =>
   world.inventory.workloads
     .filter((one) => one.controller === null && one.replicas !== null && one.readyReplicas < one.replicas)
-    .map((one) => ({
-      code: "WORKLOAD-NOT-READY",
-      severity: "hold" as const,
-      subject: `${one.kind} ${one.namespace}/${one.name}`,
-      message: `${one.readyReplicas} of ${one.replicas ?? 0} pods are Ready`,
-      rule: "every workload serves in full before a step and after it",
-      repair: `kubectl -n ${one.namespace} describe ${one.kind.toLowerCase()} ${one.name}; scale it to what it can have if that is on purpose`,
-    })),
+    .map(({ kind, namespace, name, replicas, readyReplicas }) =>
+      WORKLOAD_NOT_READY(
+        `${kind} ${namespace}/${name}`,
+        `${readyReplicas} of ${replicas ?? 0} pods are Ready`,
+        {
+          repair: `kubectl -n ${namespace} describe ${kind.toLowerCase()} ${name}; if the missing pods are expected, scale it down`,
+        },
+      ),
+    ),
 );
 
-/** This budget stands, asks for this many available pods, and covers at least as many. */
+const PDB_MISSING = defineRule({
+  code: "PDB-MISSING",
+  severity: "hold",
+  rule: "the plan's PodDisruptionBudget must exist before its pods are evicted",
+  repair: "run pulumi up at the stage that creates it",
+});
+
+const PDB_CHANGED = defineRule({
+  code: "PDB-CHANGED",
+  severity: "refuse",
+  rule: "the plan's PodDisruptionBudget must have the configured minAvailable and no maxUnavailable",
+  repair: "run pulumi refresh, then pulumi up",
+});
+
+const PDB_COVERS_LITTLE = defineRule({
+  code: "PDB-COVERS-LITTLE",
+  severity: "hold",
+  rule: "the plan's PodDisruptionBudget must cover the pods that will be evicted, and at least minAvailable of them",
+  repair: "compare its selector with the pods' labels",
+});
+
+/** The budget exists, has this `minAvailable`, and covers at least that many pods. */
 export const budgetPresent = condition(
   z.strictObject({ namespace: z.string(), name: z.string(), minAvailable: z.number() }),
   (world, { namespace, name, minAvailable }): Finding[] => {
     const budget = world.inventory.budgets.find((one) => one.namespace === namespace && one.name === name);
     const subject = `PodDisruptionBudget ${namespace}/${name}`;
-    const rule = `minAvailable ${minAvailable}, no maxUnavailable, over the pods that will be evicted`;
-    if (budget === undefined) {
-      return [
-        {
-          code: "PDB-MISSING",
-          severity: "hold",
-          subject,
-          message: "is not there",
-          rule,
-          repair: "pulumi up at the stage that makes it",
-        },
-      ];
-    }
+    if (budget === undefined)
+      return [PDB_MISSING(subject, `does not exist; expected one with minAvailable ${minAvailable}`)];
     if (budget.minAvailable !== minAvailable || budget.maxUnavailable !== null) {
       const seen = `minAvailable ${budget.minAvailable ?? "(none)"}, maxUnavailable ${budget.maxUnavailable ?? "(none)"}`;
-      return [
-        {
-          code: "PDB-CHANGED",
-          severity: "refuse",
-          subject,
-          message: `has ${seen}`,
-          rule,
-          repair: "pulumi refresh, then pulumi up",
-        },
-      ];
+      return [PDB_CHANGED(subject, `has ${seen}; expected only minAvailable ${minAvailable}`)];
     }
     if (budget.status === null || budget.status.expectedPods < minAvailable) {
       const seen =
         budget.status === null
-          ? "was not looked at by the disruption controller yet"
+          ? "has no status from the disruption controller yet"
           : `covers ${budget.status.expectedPods} pods`;
-      return [
-        {
-          code: "PDB-COVERS-LITTLE",
-          severity: "hold",
-          subject,
-          message: seen,
-          rule,
-          repair: "compare its selector with the labels of the pods",
-        },
-      ];
+      return [PDB_COVERS_LITTLE(subject, `${seen}; expected at least ${minAvailable} pods`)];
     }
     return [];
   },
 );
 
-/** No budget has fewer healthy pods than it wants. */
+const PDB_BROKEN = defineRule({
+  code: "PDB-BROKEN",
+  severity: "hold",
+  rule: "every PodDisruptionBudget must be met before a step starts, and before it counts as done",
+  repair: "make the budget's pods healthy first",
+});
+
+/** Every budget has as many healthy pods as it requires. */
 export const budgetsHealthy = condition(z.strictObject({}), (world) =>
   world.inventory.budgets.flatMap((budget): Finding[] => {
     const status = budget.status;
     if (status === null || status.expectedPods === 0) return [];
     const wanted = desiredHealthy(budget, status.expectedPods);
     if (status.currentHealthy >= wanted) return [];
+    const subject = `PodDisruptionBudget ${budget.namespace}/${budget.name}`;
     return [
-      {
-        code: "PDB-BROKEN",
-        severity: "hold",
-        subject: `PodDisruptionBudget ${budget.namespace}/${budget.name}`,
-        message: `${status.currentHealthy} healthy pods, ${wanted} wanted`,
-        rule: "a step neither starts nor ends while a budget is broken",
-        repair: `kubectl -n ${budget.namespace} get pods; bring its pods back first`,
-      },
+      PDB_BROKEN(subject, `has ${status.currentHealthy} healthy pods, but requires ${wanted}`, {
+        repair: `${PDB_BROKEN.repair}; see kubectl -n ${budget.namespace} get pods`,
+      }),
     ];
   }),
 );

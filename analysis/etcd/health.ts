@@ -1,38 +1,71 @@
-/** Whether the members of etcd are as they have to be before one of them is touched. */
+/** Decides whether etcd is healthy enough for one of its members to be stopped. */
 import type { EtcdMemberFacts } from "../world.ts";
-import type { Finding } from "../finding.ts";
-import type { Member } from "./quorum.ts";
+import { defineRule, type Finding } from "../finding.ts";
+import type { Member } from "./facts.ts";
 
 export interface SeenMembers {
-  /** As etcd lists them. */
+  /** The output of `etcdctl member list`. */
   readonly members: readonly Member[];
-  /** What each endpoint that answers says of itself. */
+  /** The status of each endpoint that answers. */
   readonly answers: readonly EtcdMemberFacts[];
 }
 
-/** Ids in hexadecimal. */
+/** The cluster and member ids at the time of the review, in hexadecimal. */
 export interface EtcdReviewed {
   readonly clusterId: string;
   readonly members: readonly string[];
 }
 
 export interface HealthQuestion {
-  /** So many, no more and no fewer. */
+  /** The exact number of voters. */
   readonly voters: number;
-  /** As they were reviewed. Undefined: any. */
+  /** Undefined accepts any ids. */
   readonly etcd?: EtcdReviewed | undefined;
-  /** One that is on its way, and may be silent or behind. */
+  /** A member that is being moved, and may be down or behind. */
   readonly except?: string | undefined;
 }
 
 /**
- * Entries that a healthy member may be behind. Members are asked at slightly different moments, while writes go on. A member that
- * has more to catch up refuses writes from 5000 on (etcd, server/etcdserver/v3_server.go, maxGapBetweenApplyAndCommitIndex).
+ * How many entries a healthy member may lag, since members are queried at slightly different moments while writes continue.
+ * etcd itself refuses writes at a gap of 5000 (server/etcdserver/v3_server.go, maxGapBetweenApplyAndCommitIndex).
  */
-const REACH = 1_000;
+const MAX_LAG = 1_000;
 
-const RULE =
-  "all members of etcd are healthy voters of one cluster, in sync, before one of them is stopped (etcd, runtime reconfiguration)";
+export const ETCD_UNHEALTHY = defineRule({
+  code: "ETCD-UNHEALTHY",
+  severity: "hold",
+  rule: "every etcd member must be a healthy voter of the same cluster before a member is added or stopped, and before an irreversible step (etcd, runtime reconfiguration)",
+  repair:
+    "find the cause with `etcdctl endpoint status --cluster -w table` and `etcdctl member list -w table`, and fix it first",
+});
+
+const ETCD_VOTERS = defineRule({
+  code: "ETCD-VOTERS",
+  severity: "hold",
+  rule: "etcd must have exactly the voters that the plan expects, because the quorum depends on their number (etcd, runtime reconfiguration)",
+  repair: "run `etcdctl member list -w table`, then remove stale members or list all members in the config",
+});
+
+const ETCD_BEHIND = defineRule({
+  code: "ETCD-BEHIND",
+  severity: "hold",
+  rule: "all etcd members must be in sync before one is stopped (etcd, runtime reconfiguration)",
+  repair: "wait until it has caught up. If it never does, check its disk and the network between the members",
+});
+
+export const ETCD_CLUSTERS = defineRule({
+  code: "ETCD-CLUSTERS",
+  severity: "hold",
+  rule: "all etcd endpoints must have the same cluster id, because votes of another cluster do not count",
+  repair: "stop the member that formed a separate cluster, and check which data it was started with",
+});
+
+export const ETCD_OTHER = defineRule({
+  code: "ETCD-OTHER",
+  severity: "refuse",
+  rule: "a moved member keeps its data, so its member id and cluster id must not change",
+  repair: "stop the member before any client writes to it, and check which volume it has (docs/recovery.md)",
+});
 
 export function memberFindings(
   { members, answers }: SeenMembers,
@@ -40,12 +73,10 @@ export function memberFindings(
 ): Finding[] {
   if (members.length === 0)
     return [
-      hold(
-        "ETCD-UNHEALTHY",
-        "etcd",
-        "nobody says who its members are: it has no leader, or cannot be reached",
-        "etcdctl endpoint status -w table at each member's machine; without a quorum: docs/recovery.md",
-      ),
+      ETCD_UNHEALTHY("etcd", "does not list its members: it has no leader, or is unreachable", {
+        repair:
+          "run `etcdctl endpoint status -w table` on each member's machine. If the quorum is lost, see docs/recovery.md",
+      }),
     ];
   const listed = members.filter(({ learner }) => !learner);
   const nameOf = (answer: EtcdMemberFacts): string =>
@@ -57,33 +88,22 @@ export function memberFindings(
     ...(listed.length === voters
       ? []
       : [
-          hold(
-            "ETCD-VOTERS",
+          ETCD_VOTERS(
             "etcd",
-            `lists ${listed.length} voters (${listed.map(({ name }) => name).join(", ")}), and ${voters} are expected`,
-            "etcdctl member list -w table: remove what is no member any more, or name all members in the config",
+            `lists ${listed.length} voters (${listed.map(({ name }) => name).join(", ")}), expected ${voters}`,
           ),
         ]),
     ...members.flatMap((member) => stateFindings(member, member.name === except, answers)),
     ...judged
-      .filter(({ raftIndex }) => raftIndex !== undefined && furthest - raftIndex > REACH)
+      .filter(({ raftIndex }) => raftIndex !== undefined && furthest - raftIndex > MAX_LAG)
       .map((answer) =>
-        hold(
-          "ETCD-BEHIND",
+        ETCD_BEHIND(
           `etcd ${nameOf(answer)}`,
-          `is ${furthest - (answer.raftIndex ?? 0)} entries behind the furthest member`,
-          "wait until it has caught up; if it never does, look at its disk and at the network between the members",
+          `is ${furthest - (answer.raftIndex ?? 0)} entries behind the most advanced member`,
         ),
       ),
     ...(clusters.length > 1
-      ? [
-          hold(
-            "ETCD-CLUSTERS",
-            "etcd",
-            `answers come from ${clusters.length} clusters: ${clusters.join(", ")}`,
-            "stop the member that has founded a cluster of its own, and see with which data it was started",
-          ),
-        ]
+      ? [ETCD_CLUSTERS("etcd", `answers come from ${clusters.length} clusters: ${clusters.join(", ")}`)]
       : []),
     ...(etcd === undefined ? [] : identityFindings(answers, etcd)),
   ];
@@ -91,41 +111,27 @@ export function memberFindings(
 
 function stateFindings(member: Member, excused: boolean, answers: readonly EtcdMemberFacts[]): Finding[] {
   const subject = `etcd ${member.name}`;
-  const look = "etcdctl endpoint status --cluster -w table; mend that first";
-  if (member.learner) return [hold("ETCD-UNHEALTHY", subject, "is a learner: it has no vote", look)];
+  if (member.learner) return [ETCD_UNHEALTHY(subject, "is a learner, so it has no vote")];
   if (excused) return [];
   if (!member.started)
-    return [hold("ETCD-UNHEALTHY", subject, "was added and has never started, but counts as a voter", look)];
-  if (member.alarm !== undefined)
-    return [hold("ETCD-UNHEALTHY", subject, `has the alarm ${member.alarm}`, look)];
+    return [ETCD_UNHEALTHY(subject, "was added and has never started, but counts as a voter")];
+  if (member.alarm !== undefined) return [ETCD_UNHEALTHY(subject, `has the alarm ${member.alarm}`)];
   if (member.healthy) return [];
   const errors = answers.find(({ memberId }) => memberId !== undefined && memberId === member.id)?.errors;
   const why =
     errors === undefined || errors.length === 0 ? "does not answer" : `reports ${errors.join("; ")}`;
-  return [hold("ETCD-UNHEALTHY", subject, why, look)];
+  return [ETCD_UNHEALTHY(subject, why)];
 }
 
-/** What answers at a member's address is another one than reviewed: time does not mend that. */
 const identityFindings = (answers: readonly EtcdMemberFacts[], etcd: EtcdReviewed): Finding[] =>
   answers
     .filter(
       ({ clusterId, memberId }) =>
         clusterId !== etcd.clusterId || (memberId !== undefined && !etcd.members.includes(memberId)),
     )
-    .map(({ endpoint, clusterId, memberId }) => ({
-      code: "ETCD-OTHER",
-      severity: "refuse",
-      subject: `etcd ${endpoint}`,
-      message: `is member ${memberId ?? "(unknown)"} of cluster ${clusterId}, expected were ${etcd.members.join(", ")} of ${etcd.clusterId}`,
-      rule: "a member that moves keeps its data, and with it its id and its cluster's",
-      repair: "stop it before anybody writes to it, and see which volume it has: docs/recovery.md",
-    }));
-
-const hold = (code: string, subject: string, message: string, repair: string): Finding => ({
-  code,
-  severity: "hold",
-  subject,
-  message,
-  rule: RULE,
-  repair,
-});
+    .map(({ endpoint, clusterId, memberId }) =>
+      ETCD_OTHER(
+        `etcd ${endpoint}`,
+        `is member ${memberId ?? "(unknown)"} of cluster ${clusterId}, expected one of ${etcd.members.join(", ")} of cluster ${etcd.clusterId}`,
+      ),
+    );

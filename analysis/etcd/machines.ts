@@ -1,15 +1,15 @@
-/** On which machines a member of the control plane runs: its API server and its etcd are on one, or on one each. */
+/** The machines of a control-plane member. Its API server and etcd share one machine, or have one each. */
 import { z } from "zod";
 
-/** Auto Scaling groups of one machine each, as the member's commands are given them. */
+/** A member's Auto Scaling groups, each with one instance. */
 export const MemberGroups = z.object({
-  /** Of the machine with etcd and the volume. */
+  /** The group of the machine with etcd and its volume. */
   group: z.string(),
-  /** Of the API server's machine, where that is another one. */
+  /** The group of the API server's machine, if it has a separate one. */
   apiGroup: z.string().optional(),
 });
 export type MemberGroups = z.output<typeof MemberGroups>;
 
-/** In the order in which their machines are ended: an API server may know no other member of etcd than its own. */
+/** The groups in termination order. The API server goes first, because it may know only its own etcd member. */
 export const groupsOf = ({ group, apiGroup }: MemberGroups): readonly string[] =>
   apiGroup === undefined ? [group] : [apiGroup, group];

@@ -1,199 +1,186 @@
-/** Is an etcd snapshot good enough to go past a point of no return? */
+/** Decides whether an etcd snapshot is good enough for an irreversible step. */
 
-import type { Finding } from "../finding.ts";
-
-export interface SnapshotFacts {
-  readonly path: string;
-  /** Of the file, in bytes. */
-  readonly bytes: number;
-  /** When it was taken, ISO 8601 with a zone, e.g. `2026-01-31T10:00:00Z`. */
-  readonly takenAt: string;
-  /**
-   * The sha256 that `etcdctl snapshot save` appends to the file, held against the content. `absent`: the file was not
-   * saved that way, or is not complete. `unchecked`: nobody looked.
-   */
-  readonly hash: "valid" | "mismatch" | "absent" | "unchecked";
-  /** A copy of a member's `member/snap/db`, taken while that etcd was stopped: has no hash by nature. */
-  readonly copiedFromDisk: boolean;
-  /** Revision that a restore into a scratch folder came up with; null when no restore was tried. */
-  readonly restoredRevision: number | null;
-  /** Revision of the live etcd when it was taken; null when not known. */
-  readonly liveRevision: number | null;
-  /** UID of kube-system, and etcd's cluster id (hexadecimal), where it was taken; null when not known. */
-  readonly clusterUid: string | null;
-  readonly etcdClusterId: string | null;
-}
+import { defineRule, type Finding } from "../finding.ts";
+import type { SnapshotFacts } from "./facts.ts";
 
 export interface SnapshotQuestion {
-  /** Null: there is none. */
   readonly snapshot: SnapshotFacts | null;
-  /** ISO 8601; given, so that the answer depends on nothing else. */
+  /** ISO 8601. */
   readonly now: string;
   readonly maxAgeMinutes: number;
-  /** Of the cluster that is about to be changed. Undefined: not known. */
+  /** The ids of the cluster that is about to be changed, if known. */
   readonly clusterUid?: string;
   readonly etcdClusterId?: string;
   /**
-   * Nobody has more than the file, such as a reviewer. Its own hash is the proof then, as it is for `etcdutl snapshot restore`;
-   * which cluster it is of counts only where there is a cluster to compare it with, and is a warning.
+   * Only the file is available, as for a reviewer. Its hash is then proof enough, as it is for `etcdutl snapshot restore`.
+   * An unknown source cluster is a warning, and only if there is a cluster to compare with.
    */
   readonly fileAlone?: boolean;
 }
 
-/** The largest age limit there is: above it nobody knows any more what the way back would lose. */
+/** The highest age limit that can be set. Beyond it, it is hard to tell what a restore would lose. */
 export const LONGEST_AGE_MINUTES = 60;
 
-/** Clocks of two machines may differ by this much before a snapshot counts as one from the future. */
+/** The tolerated difference between two machines' clocks. */
 const CLOCK_SKEW_MS = 60_000;
 
-/** Nothing means: go on. Every other answer but a warning is a stop; an old snapshot only asks for a new one (`hold`). */
+const SNAPSHOT_MISSING = defineRule({
+  code: "SNAPSHOT-MISSING",
+  severity: "hold",
+  rule: "an irreversible step needs a fresh, verified etcd snapshot of this cluster",
+  repair: "take a snapshot and verify it",
+});
+
+const SNAPSHOT_CLUSTER = defineRule({
+  code: "SNAPSHOT-CLUSTER",
+  severity: "refuse",
+  rule: "the snapshot must come from the cluster that is about to be changed",
+  repair: "take a snapshot of this cluster and verify it",
+});
+
+const SNAPSHOT_EMPTY = defineRule({
+  code: "SNAPSHOT-EMPTY",
+  severity: "refuse",
+  rule: "a snapshot must contain data",
+  repair: "take another snapshot",
+});
+
+const SNAPSHOT_UNFINISHED = defineRule({
+  code: "SNAPSHOT-UNFINISHED",
+  severity: "refuse",
+  rule: "only a complete snapshot can be restored",
+  repair: "take another snapshot, and wait until it is complete",
+});
+
+const SNAPSHOT_PACKED = defineRule({
+  code: "SNAPSHOT-PACKED",
+  severity: "refuse",
+  rule: "a compressed snapshot cannot be verified or restored directly",
+  repair: "unpack it, then verify the result",
+});
+
+const SNAPSHOT_HASH = defineRule({
+  code: "SNAPSHOT-HASH",
+  severity: "refuse",
+  rule: "a snapshot must match the sha256 that `etcdctl snapshot save` appends to it",
+  repair: "take another snapshot",
+});
+
+const SNAPSHOT_NO_HASH = defineRule({
+  code: "SNAPSHOT-NO-HASH",
+  severity: "warn",
+  rule: "a copied data file restores only with the hash check off, and only if etcd was stopped during the copy",
+  repair: "take a snapshot with `etcdctl snapshot save`",
+});
+
+const SNAPSHOT_UNVERIFIED = defineRule({
+  code: "SNAPSHOT-UNVERIFIED",
+  severity: "hold",
+  rule: "a snapshot must be verified before an irreversible step relies on it",
+  repair: "run `etcdutl snapshot status` on it",
+});
+
+const SNAPSHOT_BEHIND = defineRule({
+  code: "SNAPSHOT-BEHIND",
+  severity: "refuse",
+  rule: "a snapshot must contain every revision that etcd had when it was taken",
+  repair: "take another snapshot, from a member that is in sync",
+});
+
+const SNAPSHOT_AGE = defineRule({
+  code: "SNAPSHOT-AGE",
+  severity: "hold",
+  rule: "a snapshot must be recent, because a restore loses all later changes",
+  repair: "take a fresh snapshot and verify it",
+});
+
 export function checkSnapshot(question: SnapshotQuestion): Finding[] {
   const { snapshot } = question;
-  if (snapshot === null) {
-    return [finding("SNAPSHOT-MISSING", "hold", "etcd snapshot", "there is none", "take one and verify it")];
-  }
+  if (snapshot === null) return [SNAPSHOT_MISSING("etcd snapshot", "does not exist")];
   return [
-    ...checkIdentity(snapshot, question),
-    ...checkContent(snapshot, question),
-    ...checkAge(snapshot, question),
+    ...identityFindings(snapshot, question),
+    ...(snapshot.bytes === 0 ? [SNAPSHOT_EMPTY(snapshot.path, "is empty")] : []),
+    ...integrityFindings(snapshot),
+    ...restoreFindings(snapshot, question),
+    ...ageFindings(snapshot, question),
   ];
 }
 
-function checkIdentity(
-  snapshot: SnapshotFacts,
+function identityFindings(
+  { path, clusterUid: sourceUid, etcdClusterId: sourceId }: SnapshotFacts,
   { clusterUid, etcdClusterId, fileAlone = false }: SnapshotQuestion,
 ): Finding[] {
-  const about = (message: string, severity: Finding["severity"] = "refuse"): Finding =>
-    finding(
-      "SNAPSHOT-CLUSTER",
-      severity,
-      snapshot.path,
-      message,
-      "take a snapshot of this cluster and verify it",
-    );
   const findings: Finding[] = [];
-  if (snapshot.clusterUid === null) {
+  if (sourceUid === null) {
     const comparable = clusterUid !== undefined || etcdClusterId !== undefined;
+    const severity = fileAlone ? "warn" : "hold";
     if (!fileAlone || comparable)
-      findings.push(about("does not say which cluster it is of", fileAlone ? "warn" : "hold"));
-  } else if (clusterUid !== undefined && snapshot.clusterUid !== clusterUid) {
-    findings.push(about(`is of cluster ${snapshot.clusterUid}, and this is ${clusterUid}`));
+      findings.push(SNAPSHOT_CLUSTER(path, "does not say which cluster it comes from", { severity }));
+  } else if (clusterUid !== undefined && sourceUid !== clusterUid) {
+    findings.push(SNAPSHOT_CLUSTER(path, `comes from cluster ${sourceUid}, but this is ${clusterUid}`));
   }
-  const { etcdClusterId: taken } = snapshot;
-  if (etcdClusterId !== undefined && taken !== null && taken.toLowerCase() !== etcdClusterId.toLowerCase()) {
-    findings.push(about(`is of etcd cluster ${taken}, and this is ${etcdClusterId}`));
+  if (
+    etcdClusterId !== undefined &&
+    sourceId !== null &&
+    sourceId.toLowerCase() !== etcdClusterId.toLowerCase()
+  ) {
+    findings.push(
+      SNAPSHOT_CLUSTER(path, `comes from etcd cluster ${sourceId}, but this is ${etcdClusterId}`),
+    );
   }
   return findings;
 }
 
-function checkContent(snapshot: SnapshotFacts, { fileAlone = false }: SnapshotQuestion): Finding[] {
-  const { path, bytes, hash, copiedFromDisk, restoredRevision, liveRevision } = snapshot;
-  const findings: Finding[] = [];
-  const add = (code: string, severity: Finding["severity"], message: string, repair: string): void => {
-    findings.push(finding(code, severity, path, message, repair));
-  };
-  if (bytes === 0) add("SNAPSHOT-EMPTY", "refuse", "is empty", "take another one");
-  const suffix = /\.(part|partial|tmp|zip|gz|tgz|zst|xz|bz2)$/i.exec(path)?.[1]?.toLowerCase();
-  if (suffix !== undefined && /^(part|partial|tmp)$/.test(suffix)) {
-    add(
-      "SNAPSHOT-UNFINISHED",
-      "refuse",
-      "is the unfinished part of one",
-      "take another one, and wait until it is complete",
-    );
-  } else if (suffix !== undefined) {
-    add("SNAPSHOT-PACKED", "refuse", `is packed (.${suffix})`, "unpack it, then verify what comes out");
-  } else if (hash === "mismatch") {
-    add("SNAPSHOT-HASH", "refuse", "is damaged: its content does not fit the hash in it", "take another one");
-  } else if (hash === "unchecked") {
-    add("SNAPSHOT-UNVERIFIED", "hold", "has not been verified", "run etcdutl snapshot status on it");
-  } else if (hash === "absent" && copiedFromDisk) {
-    add(
-      "SNAPSHOT-NO-HASH",
-      "warn",
-      "is a copy of a member's data file and has no hash to verify it by",
-      "take one with etcdctl snapshot save; this one restores only with its hash check off, and only if etcd was stopped",
-    );
-  } else if (hash === "absent") {
-    add(
-      "SNAPSHOT-HASH",
-      "refuse",
-      "has no hash in it, so it is not complete or was not saved by etcd",
-      "take another one",
-    );
+function integrityFindings({ path, hash, copiedFromDisk }: SnapshotFacts): Finding[] {
+  if (/\.(part|partial|tmp)$/i.test(path)) return [SNAPSHOT_UNFINISHED(path, "is an unfinished snapshot")];
+  const suffix = /\.(zip|gz|tgz|zst|xz|bz2)$/i.exec(path)?.[0].toLowerCase();
+  if (suffix !== undefined) return [SNAPSHOT_PACKED(path, `is compressed (${suffix})`)];
+  switch (hash) {
+    case "valid":
+      return [];
+    case "mismatch":
+      return [SNAPSHOT_HASH(path, "is damaged: its content does not match its hash")];
+    case "unchecked":
+      return [SNAPSHOT_UNVERIFIED(path, "has not been verified")];
+    case "absent":
+      return copiedFromDisk
+        ? [SNAPSHOT_NO_HASH(path, "is a copy of a member's data file and has no hash to verify")]
+        : [SNAPSHOT_HASH(path, "has no hash, so it is incomplete or was not saved by etcd")];
   }
+}
+
+function restoreFindings(
+  { path, restoredRevision, liveRevision }: SnapshotFacts,
+  { fileAlone = false }: SnapshotQuestion,
+): Finding[] {
   if (restoredRevision === null) {
-    if (!fileAlone)
-      add(
-        "SNAPSHOT-UNVERIFIED",
-        "hold",
-        "has not been restored for a trial",
-        "restore it into a scratch folder",
-      );
-  } else if (restoredRevision < 1) {
-    add(
-      "SNAPSHOT-EMPTY",
-      "refuse",
-      `restores to revision ${restoredRevision}, an empty store`,
-      "take another one",
-    );
-  } else if (liveRevision !== null && restoredRevision < liveRevision) {
-    const lost = liveRevision - restoredRevision;
-    add(
-      "SNAPSHOT-BEHIND",
-      "refuse",
-      `restores to revision ${restoredRevision}, ${lost} behind etcd when it was taken`,
-      "take another one, from a member that is in sync",
-    );
+    const repair = "restore it into a scratch folder";
+    return fileAlone ? [] : [SNAPSHOT_UNVERIFIED(path, "has had no trial restore", { repair })];
   }
-  return findings;
+  const restores = `restores to revision ${restoredRevision}`;
+  if (restoredRevision < 1) return [SNAPSHOT_EMPTY(path, `${restores}, an empty store`)];
+  if (liveRevision === null || restoredRevision >= liveRevision) return [];
+  return [
+    SNAPSHOT_BEHIND(path, `${restores}, ${liveRevision - restoredRevision} behind etcd when it was taken`),
+  ];
 }
 
-function checkAge({ path, takenAt }: SnapshotFacts, { now, maxAgeMinutes }: SnapshotQuestion): Finding[] {
+function ageFindings({ path, takenAt }: SnapshotFacts, { now, maxAgeMinutes }: SnapshotQuestion): Finding[] {
   const taken = Date.parse(takenAt);
   const present = Date.parse(now);
   if (Number.isNaN(taken) || Number.isNaN(present)) {
-    const wrong = Number.isNaN(taken) ? takenAt : now;
-    return [
-      finding(
-        "SNAPSHOT-AGE",
-        "hold",
-        path,
-        `its age is not known: "${wrong}" is no time`,
-        "take another one",
-      ),
-    ];
+    const invalid = Number.isNaN(taken) ? takenAt : now;
+    return [SNAPSHOT_AGE(path, `its age is unknown, because "${invalid}" is not a time`)];
   }
   if (taken > present + CLOCK_SKEW_MS) {
     return [
-      finding(
-        "SNAPSHOT-AGE",
-        "refuse",
-        path,
-        `is from the future: taken ${takenAt}, and it is ${now}`,
-        "set the clocks right, then take another one",
-      ),
+      SNAPSHOT_AGE(path, `is from the future: taken at ${takenAt}, but it is now ${now}`, {
+        severity: "refuse",
+        repair: "correct the clocks, then take another snapshot",
+      }),
     ];
   }
   const minutes = Math.max(0, present - taken) / 60_000;
   if (minutes <= maxAgeMinutes) return [];
-  const age = `is ${Math.floor(minutes)} minutes old, and at most ${maxAgeMinutes} are allowed`;
-  return [finding("SNAPSHOT-AGE", "hold", path, age, "take a fresh one and verify it")];
-}
-
-function finding(
-  code: string,
-  severity: Finding["severity"],
-  subject: string,
-  message: string,
-  repair: string,
-): Finding {
-  return {
-    code,
-    severity,
-    subject,
-    message,
-    rule: "nothing that can't be undone starts without a fresh, verified snapshot of this very cluster",
-    repair,
-  };
+  return [SNAPSHOT_AGE(path, `is ${Math.floor(minutes)} minutes old, but the limit is ${maxAgeMinutes}`)];
 }

@@ -1,17 +1,31 @@
-/** Whether the tools at hand can bring back the etcd that they are for. They do so on the worst of days, so that is asked before. */
-import { refuse, warn, type Finding } from "../finding.ts";
+/** Decides whether the installed tools could restore this etcd, before an outage makes that necessary. */
+import { defineRule, type Finding } from "../finding.ts";
+import { VERSION_UNREADABLE } from "../versions/skew.ts";
 import { compareMinors, formatMinor, readVersion, type Version } from "../versions/versions.ts";
 
 export interface EtcdTools {
-  /** Versions of the members, as `etcdctl endpoint status` tells them. */
+  /** The members' versions, from `etcdctl endpoint status`. */
   readonly servers: readonly string[];
-  /** As `etcdctl version` and `etcdutl version` print them; undefined: there is none. */
+  /** The versions from `etcdctl version` and `etcdutl version`; undefined if the tool is missing. */
   readonly etcdctl?: string;
   readonly etcdutl?: string;
 }
 
-/** `snapshot restore` and `snapshot status` went from etcdctl to etcdutl (CHANGELOG-3.6). */
-const MOVED = { major: 3, minor: 6 };
+const RESTORE_MOVED_IN = { major: 3, minor: 6 };
+
+const ETCD_NO_RESTORE = defineRule({
+  code: "ETCD-NO-RESTORE",
+  severity: "refuse",
+  rule: "since etcd 3.6, only etcdutl has `snapshot restore` and `snapshot status` (CHANGELOG-3.6, etcd-manager#64)",
+  repair: "install the etcdutl of the members' version",
+});
+
+const ETCD_TOOL_VERSION = defineRule({
+  code: "ETCD-TOOL-VERSION",
+  severity: "warn",
+  rule: "the restore tool should match etcd's minor version, because it writes the data in its own version's format (etcd-operator#360)",
+  repair: "restore with the tool from the release or image that the members run",
+});
 
 export function etcdToolFindings({ servers, etcdctl, etcdutl }: EtcdTools): Finding[] {
   const findings: Finding[] = [];
@@ -19,13 +33,9 @@ export function etcdToolFindings({ servers, etcdctl, etcdutl }: EtcdTools): Find
     const version = readVersion(text);
     if (version.ok) return version.version;
     findings.push(
-      refuse(
-        "VERSION-UNREADABLE",
-        name,
-        version.error.message.replace("Kubernetes ", ""),
-        "what can't be read is not decided, never passed",
-        `write it as \`${name} version\` does, such as 3.6.5`,
-      ),
+      VERSION_UNREADABLE(name, version.error.message.replace("Kubernetes ", ""), {
+        repair: `write it as \`${name} version\` prints it, such as 3.6.5`,
+      }),
     );
     return null;
   };
@@ -33,15 +43,11 @@ export function etcdToolFindings({ servers, etcdctl, etcdutl }: EtcdTools): Find
   const client = etcdctl === undefined ? null : read("etcdctl", etcdctl);
   const utility = etcdutl === undefined ? null : read("etcdutl", etcdutl);
   if (findings.length > 0) return findings;
-  if (utility === null && client !== null && compareMinors(client, MOVED) >= 0) {
+  if (utility === null && client !== null && compareMinors(client, RESTORE_MOVED_IN) >= 0) {
     return [
-      refuse(
-        "ETCD-NO-RESTORE",
-        "etcdctl",
-        `etcdctl ${client.text} saves snapshots and can restore none`,
-        "since 3.6 `snapshot restore` and `snapshot status` are commands of etcdutl (etcd-manager#64)",
-        `install etcdutl ${members[0]?.text ?? client.text}`,
-      ),
+      ETCD_NO_RESTORE("etcdctl", `etcdctl ${client.text} can save snapshots but cannot restore them`, {
+        repair: `install etcdutl ${members[0]?.text ?? client.text}`,
+      }),
     ];
   }
   const [name, tool] = utility === null ? ["etcdctl", client] : ["etcdutl", utility];
@@ -49,12 +55,8 @@ export function etcdToolFindings({ servers, etcdctl, etcdutl }: EtcdTools): Find
   if (tool === null || other === undefined) return [];
   const older = compareMinors(tool, other) < 0;
   return [
-    warn(
-      "ETCD-TOOL-VERSION",
-      name,
-      `is ${older ? "older" : "newer"} than etcd: ${tool.text} against ${other.text}`,
-      "what restores a snapshot writes the data that etcd then starts on, in the form of its own minor (etcd-operator#360)",
-      `restore with the ${name} of etcd ${formatMinor(other)}: its release and its image have one`,
-    ),
+    ETCD_TOOL_VERSION(name, `${tool.text} is ${older ? "older" : "newer"} than etcd ${other.text}`, {
+      repair: `restore with the ${name} of etcd ${formatMinor(other)}, which is in its release archive and its image`,
+    }),
   ];
 }

@@ -3,8 +3,9 @@
  * `etcd.local.imageTag`, unless that is older than the tag in the manifest. It checks no upgrade path and leaves an external
  * etcd alone (cmd/kubeadm/app/phases/upgrade/staticpods.go, `performEtcdStaticPodUpgrade`).
  */
-import { hold, refuse, warn, type Finding } from "../finding.ts";
+import { defineRule, type Finding } from "../finding.ts";
 import type { Inventory, PodFacts } from "../inventory.ts";
+import { VERSION_UNREADABLE } from "../versions/skew.ts";
 import {
   atLeast,
   compareMinors,
@@ -14,15 +15,7 @@ import {
   type Minor,
   type Version,
 } from "../versions/versions.ts";
-
-/** The parts of kubeadm's ClusterConfiguration that decide what an upgrade does. */
-export interface KubeadmFacts {
-  readonly kubernetesVersion?: string | undefined;
-  readonly externalEtcd: boolean;
-  readonly etcdImageTag?: string | undefined;
-  /** The names in `etcd.local.extraArgs`. */
-  readonly etcdFlags: readonly string[];
-}
+import type { KubeadmFacts } from "./facts.ts";
 
 /**
  * `since` is the first Kubernetes minor that gets this etcd (`SupportedEtcdVersion` in cmd/kubeadm/app/constants/constants.go).
@@ -45,6 +38,23 @@ const STEPS = [
   },
 ] as const;
 type Step = (typeof STEPS)[number];
+
+const PAGE = "docs/upgrade.md, 'The etcd version'";
+
+const ETCD_UPGRADE_PATH = defineRule({
+  code: "ETCD-UPGRADE-PATH",
+  severity: "refuse",
+  rule: "etcd must be upgraded one minor at a time, from at least the patch release that its upgrade guide requires (etcd.io)",
+  repair: `upgrade every member to the required version first (${PAGE})`,
+});
+
+const ETCD_FLAG_REMOVED = defineRule({
+  code: "ETCD-FLAG-REMOVED",
+  severity: "refuse",
+  rule: "etcd does not start with a flag that it does not know",
+  repair:
+    "remove or replace the flag as etcd's upgrade guide describes: kubectl -n kube-system edit configmap kubeadm-config",
+});
 
 interface Seen {
   readonly inventory: Inventory;
@@ -84,12 +94,15 @@ export function etcdUpgradeFindings(seen: Seen, target: string, accepted?: strin
   const findings: Finding[] = [];
   for (const { name, text } of reported) {
     const version = readTag(text);
-    if (version === null) findings.push(unreadable(name, text));
+    if (version === null) findings.push(unreadableTag(name, text));
     else members.push({ name, version });
   }
   const behind = members.filter(({ version }) => compareMinors(version, minorOf(step.etcd)) < 0);
   if (behind.length === 0) return findings;
-  const obstacles = [...tooOld(behind, step, accepted), ...removedFlags(kubeadm?.etcdFlags ?? [], step)];
+  const obstacles = [
+    ...pathFindings(behind, step, accepted),
+    ...flagFindings(kubeadm?.etcdFlags ?? [], step),
+  ];
   return [...findings, ...obstacles.map((one) => qualified(one, behind.length < members.length, kubeadm))];
 }
 
@@ -108,49 +121,47 @@ function readTag(tag: string): Version | null {
   return read.ok ? read.version : null;
 }
 
-const unreadable = (name: string, text: string): Finding =>
-  hold(
-    "VERSION-UNREADABLE",
-    `etcd ${name}`,
-    `'${text}' is not a version`,
-    "kubeadm reads etcd's version from the image tag, and fails if the tag is not a version",
-    "give the image in /etc/kubernetes/manifests/etcd.yaml a version tag; a digest may follow it",
-  );
+const unreadableTag = (name: string, text: string): Finding =>
+  VERSION_UNREADABLE(`etcd ${name}`, `'${text}' is not a version`, {
+    severity: "hold",
+    repair:
+      "give the image in /etc/kubernetes/manifests/etcd.yaml a version tag, because kubeadm fails without one. A digest may follow the tag",
+  });
 
-function tooOld(members: readonly Member[], step: Step, accepted: string | undefined): Finding[] {
+function pathFindings(members: readonly Member[], step: Step, accepted: string | undefined): Finding[] {
   const old = members.filter(({ version }) => !atLeast(version, step.needs));
   if (old.length === 0) return [];
   const previous = minorOf(step.needs);
   const versions = old.map(({ name, version }) => `${name} runs ${version.text}`).join(", ");
-  const message = `kubeadm will install etcd ${step.etcd}, but ${versions}`;
+  const conflict = `kubeadm will install etcd ${step.etcd}, but ${versions}`;
   const source = `etcd.io, Upgrade etcd from v${formatMinor(previous)} to v${step.etcd}`;
-  const page = "docs/upgrade.md, 'The etcd version'";
   if (old.some(({ version }) => compareMinors(version, previous) < 0)) {
-    const rule = `etcd is upgraded one minor at a time (${source})`;
-    const repair = `upgrade etcd minor by minor to ${step.needs} or later first (${page})`;
-    return [refuse("ETCD-UPGRADE-PATH", "etcd", message, rule, repair)];
+    const repair = `upgrade etcd minor by minor to ${step.needs} or later first (${PAGE})`;
+    return [ETCD_UPGRADE_PATH("etcd", `${conflict}. That skips a minor (${source})`, { repair })];
   }
   const oldest = `${formatMinor(previous)}.${Math.min(...old.map(({ version }) => version.patch ?? 0))}`;
-  const rule = `every member needs ${step.needs} or later first, or ${step.risk} (${source})`;
+  const message = `${conflict}. Every member needs ${step.needs} or later first, or ${step.risk} (${source})`;
   if (accepted !== undefined && compareMinors(minorOf(accepted), previous) === 0 && atLeast(oldest, accepted))
-    return [warn("ETCD-UPGRADE-PATH", "etcd", message, rule, "none: upgrade.etcd.acceptUpgradeFrom is set")];
+    return [
+      ETCD_UPGRADE_PATH("etcd", message, {
+        severity: "warn",
+        repair: "none: upgrade.etcd.acceptUpgradeFrom is set",
+      }),
+    ];
   const repair =
     `on one control-plane machine at a time, set the image tag in /etc/kubernetes/manifests/etcd.yaml to ${step.needs}-0 ` +
-    `and wait until every member is healthy (${page}). If you have checked the cluster and accept the risk: ` +
+    `and wait until every member is healthy (${PAGE}). If you have checked the cluster and accept the risk: ` +
     `pulumi config set --path upgrade.etcd.acceptUpgradeFrom ${oldest}`;
-  return [refuse("ETCD-UPGRADE-PATH", "etcd", message, rule, repair)];
+  return [ETCD_UPGRADE_PATH("etcd", message, { repair })];
 }
 
-const removedFlags = (flags: readonly string[], step: Step): Finding[] =>
+const flagFindings = (flags: readonly string[], step: Step): Finding[] =>
   flags
     .filter((flag) => step.removedFlags.test(flag))
     .map((flag) =>
-      refuse(
-        "ETCD-FLAG-REMOVED",
+      ETCD_FLAG_REMOVED(
         "ConfigMap kube-system/kubeadm-config",
         `etcd.local.extraArgs has '${flag}', which etcd ${step.etcd} has removed`,
-        "etcd does not start with a flag that it does not know",
-        `remove or replace it as etcd's upgrade guide for ${step.etcd} describes: kubectl -n kube-system edit configmap kubeadm-config`,
       ),
     );
 

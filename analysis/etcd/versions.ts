@@ -3,8 +3,16 @@
  * only after the first member has moved, and etcd runs with mixed versions, so it is a warning.
  */
 import type { EtcdMemberFacts } from "../world.ts";
-import { warn, type Finding } from "../finding.ts";
+import { defineRule, type Finding } from "../finding.ts";
 import { formatMinor, readVersion } from "../versions/versions.ts";
+
+const ETCD_MIXED = defineRule({
+  code: "ETCD-MIXED",
+  severity: "warn",
+  rule: "once all members run the newer minor version, the older one no longer starts on their data (etcd, MustDetectDowngrade)",
+  repair:
+    "if you intend this upgrade, check etcd's upgrade guide and continue. Otherwise configure an image with the old version and move the member back",
+});
 
 export function mixedVersionFindings(answers: readonly EtcdMemberFacts[]): Finding[] {
   const members = answers.flatMap(({ endpoint, version = "" }) => {
@@ -12,13 +20,6 @@ export function mixedVersionFindings(answers: readonly EtcdMemberFacts[]): Findi
     return read.ok ? [{ text: `${version} at ${endpoint}`, minor: formatMinor(read.version) }] : [];
   });
   if (new Set(members.map(({ minor }) => minor)).size < 2) return [];
-  return [
-    warn(
-      "ETCD-MIXED",
-      "etcd",
-      `members run different minor versions: ${members.map(({ text }) => text).join(", ")}`,
-      "once all members run the newer minor version, the older one no longer starts on their data (etcd, MustDetectDowngrade)",
-      "if you intend this upgrade, check etcd's upgrade guide and go on. Otherwise configure an image with the old version and move the member back",
-    ),
-  ];
+  const versions = members.map(({ text }) => text).join(", ");
+  return [ETCD_MIXED("etcd", `members run different minor versions: ${versions}`)];
 }

@@ -1,6 +1,6 @@
 /** Lists of checksums, as `sha256sum` writes them. */
 
-/** @returns null where the file is not in the list, or there with several checksums */
+/** @returns null if the file is not listed, or is listed with different checksums */
 export function listedChecksum(list: string, name: string): string | null {
   const found = list.split("\n").flatMap((line) => {
     const [, sum = "", file = ""] = /^([0-9a-f]{64}) [ *](.+?)\r?$/i.exec(line) ?? [];

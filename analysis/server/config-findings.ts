@@ -1,6 +1,7 @@
-/** Rules that join several settings of plan `server`. Each finding names the setting by its path in the stack's config. */
+/** Rules that span several settings of plan `server`. Each finding's subject is a config path. */
 import { eachSound } from "../support/each-sound.ts";
-import { refuse, warn, type Finding } from "../finding.ts";
+import { SETTING_TWICE } from "../support/setting-twice.ts";
+import { defineRule, type Finding } from "../finding.ts";
 import { atLeast } from "../versions/versions.ts";
 
 interface Machine {
@@ -8,7 +9,7 @@ interface Machine {
   readonly address: string;
 }
 
-/** The part of the settings that is judged. */
+/** The settings that these rules read. */
 export interface ServerSettings {
   readonly talos: { readonly version: string };
   readonly machines: {
@@ -26,39 +27,56 @@ export type ServerRule = (settings: ServerSettings) => readonly Finding[];
 
 const ROOT = "cluster-migration:server";
 
-/** First release whose `extraArgs` take a list: before it an API server gets one issuer (Talos Linux, machinery, v1alpha1 `Args`). */
+/** The first release whose `extraArgs` accept a list, and so several issuers (Talos Linux, machinery, v1alpha1 `Args`). */
 const LISTS = "1.13.0";
 
 export const takesIssuerLists = (release: string): boolean => atLeast(release, LISTS);
+
+const ISSUER_LIST = defineRule({
+  code: "ISSUER-LIST",
+  severity: "refuse",
+  rule: `cluster.apiServer.extraArgs accepts lists only in Talos ${LISTS} and later`,
+  repair:
+    "upgrade Talos first, or set server.endpoint.issuers to restart. Tokens are then rejected until the stage has restarted every pod that has one",
+});
 
 const issuers: ServerRule = ({ talos, endpoint }) =>
   endpoint.issuers === "restart" || takesIssuerLists(talos.version)
     ? []
     : [
-        refuse(
-          "ISSUER-LIST",
+        ISSUER_LIST(
           `${ROOT}.endpoint.issuers`,
-          `overlap needs a list of issuers, and Talos ${talos.version} takes a single one`,
-          `cluster.apiServer.extraArgs takes lists from Talos ${LISTS} on`,
-          "upgrade Talos first; or set it to restart: tokens are refused until all pods with one are restarted, which the stage does",
+          `overlap needs a list of issuers, but Talos ${talos.version} accepts only one`,
         ),
       ];
 
 /** The first release with `sha256sum.txt.bundle` (siderolabs/talos, .github/workflows/ci.yaml at each tag). */
 const BUNDLES = "1.11.4";
 
+const IMAGE_NO_BUNDLE = defineRule({
+  code: "IMAGE-NO-BUNDLE",
+  severity: "warn",
+  rule: `Talos publishes sha256sum.txt.bundle only for ${BUNDLES} and later`,
+  repair:
+    "upgrade Talos first; or verify the checksum list yourself, sign it with cosign sign-blob --key, and set server.image.key",
+});
+
 const signature: ServerRule = ({ talos, image }) =>
   atLeast(talos.version, BUNDLES) || image.key !== undefined || image.identity !== undefined
     ? []
     : [
-        warn(
-          "IMAGE-NO-BUNDLE",
+        IMAGE_NO_BUNDLE(
           `${ROOT}.image.bundle`,
           `Talos ${talos.version} was released without a cosign bundle, which stage 'image' needs`,
-          `Talos publishes sha256sum.txt.bundle from ${BUNDLES} on`,
-          "upgrade Talos first; or check the list yourself, sign it with cosign sign-blob --key, and set server.image.key",
         ),
       ];
+
+const MACHINE_TWICE = defineRule({
+  code: "MACHINE-TWICE",
+  severity: "refuse",
+  rule: "each machine needs a unique name and address: a new etcd member would displace an old one of the same name",
+  repair: "give each machine its own name and address",
+});
 
 const machines: ServerRule = ({ machines: { controlPlane, workers, new: fresh } }) => {
   const all = [
@@ -71,57 +89,49 @@ const machines: ServerRule = ({ machines: { controlPlane, workers, new: fresh } 
       const first = all.find((one) => one.machine[part] === machine[part]);
       return first === undefined || first === all[index]
         ? []
-        : [
-            refuse(
-              "MACHINE-TWICE",
-              `${ROOT}.${path}.${part}`,
-              `'${machine[part]}' is ${first.path}'s already`,
-              "each machine has a name and an address of its own: a new member of etcd with an old one's name would push that out",
-              "give the machine's own",
-            ),
-          ];
+        : [MACHINE_TWICE(`${ROOT}.${path}.${part}`, `'${machine[part]}' is already used by ${first.path}`)];
     }),
   );
 };
 
-/** Of two resources with one name the engine takes neither; and a site that shares the API's name would move with it. */
+/** Pulumi rejects two resources with the same name, and a site that shares the endpoint's name would move with it. */
 const names: ServerRule = ({ endpoint, sites }) =>
   sites.flatMap((site, index) =>
     site === endpoint.name || sites.indexOf(site) < index
       ? [
-          refuse(
-            "SETTING-TWICE",
+          SETTING_TWICE(
             `${ROOT}.sites[${index}]`,
-            site === endpoint.name ? `'${site}' is the endpoint's name` : `'${site}' is there twice`,
-            "one record for each name, and the endpoint's own moves at another stage",
-            "take it out, or give the site another name",
+            site === endpoint.name
+              ? `'${site}' is the endpoint's name, whose record moves at another stage`
+              : `'${site}' is listed twice`,
+            { repair: "remove the entry, or give the site another name" },
           ),
         ]
       : [],
   );
+
+const VOLUME_NAMESPACE = defineRule({
+  code: "VOLUME-NAMESPACE",
+  severity: "refuse",
+  rule: "a pod can use only claims in its own namespace",
+  repair: "name the workload that uses the claim",
+});
 
 const volumes: ServerRule = ({ volumes: all }) =>
   all.flatMap(({ claim, application }, index) => {
     const found: Finding[] = [];
     if (all.findIndex((one) => one.claim === claim) < index)
       found.push(
-        refuse(
-          "SETTING-TWICE",
-          `${ROOT}.volumes[${index}].claim`,
-          `'${claim}' is there twice`,
-          "a volume is copied once",
-          "take one out; an application with several volumes is named beside each",
-        ),
+        SETTING_TWICE(`${ROOT}.volumes[${index}].claim`, `'${claim}' is listed twice`, {
+          repair: "remove one entry. An application with several volumes needs one entry per claim",
+        }),
       );
     const [namespace] = claim.split("/");
     if (application.split("/")[0] !== namespace)
       found.push(
-        refuse(
-          "VOLUME-NAMESPACE",
+        VOLUME_NAMESPACE(
           `${ROOT}.volumes[${index}].application`,
-          `'${application}' is in another namespace than '${claim}'`,
-          "pods use claims of their own namespace only",
-          "name the workload that uses the claim",
+          `'${application}' is not in the namespace of '${claim}'`,
         ),
       );
     return found;

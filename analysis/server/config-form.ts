@@ -1,5 +1,5 @@
 /** Refuses machine configs whose endpoint and issuers plan `server` cannot patch. */
-import { refuse, type Finding } from "../finding.ts";
+import { defineRule, type Finding } from "../finding.ts";
 import type { MachineConfigFacts } from "./facts.ts";
 
 /** Documents of Talos 1.14, and the v1alpha1 fields that they replace (pkg/machinery/config/types/k8s, V1Alpha1ConflictValidate). */
@@ -9,16 +9,23 @@ const REPLACES = new Map([
   ["KubeServiceAccountConfig", "cluster.serviceAccount"],
 ]);
 
+const CONFIG_FORM = defineRule({
+  code: "CONFIG-FORM",
+  severity: "refuse",
+  rule: "the plan sets the endpoint and the token issuers in the v1alpha1 document, and Talos refuses a setting that is in two documents",
+  repair: "move these settings to the v1alpha1 document, and check the result with talosctl validate",
+});
+
 export function configFormFindings(subject: string, config: MachineConfigFacts | null): Finding[] {
   const found = [...REPLACES].filter(([kind]) => config?.kinds?.includes(kind) === true);
   if (found.length === 0) return [];
   return [
-    refuse(
-      "CONFIG-FORM",
+    CONFIG_FORM(
       subject,
       `uses ${found.map(([kind]) => kind).join(", ")} of Talos 1.14, which this plan cannot change`,
-      "the plan sets the endpoint and the token issuers in the v1alpha1 document, and Talos refuses a setting that is in two documents",
-      `move these settings to the v1alpha1 document: ${found.map(([kind, fields]) => `${kind} to ${fields}`).join("; ")}. Check the result with talosctl validate`,
+      {
+        repair: `move these settings to the v1alpha1 document: ${found.map(([kind, fields]) => `${kind} to ${fields}`).join("; ")}. Check the result with talosctl validate`,
+      },
     ),
   ];
 }

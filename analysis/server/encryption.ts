@@ -1,11 +1,30 @@
 /** Decides whether the emergency copy on an encrypted data disk can still be opened after a reset has wiped STATE. */
-import { hold, refuse, warn, type Finding } from "../finding.ts";
+import { defineRule, type Finding } from "../finding.ts";
 import type { VolumeFacts } from "../inventory.ts";
 import type { EncryptedDisk, MachineFacts, MountFacts, OpenedDisk } from "./facts.ts";
 import { claimOf, mountOf } from "./volumes.ts";
 
-const RULE =
-  "a key with lockToState needs a salt from the partition STATE, which the reset wipes (Talos Linux, internal/pkg/encryption/keys/salted.go)";
+const VOLUME_LOCKED = defineRule({
+  code: "VOLUME-LOCKED",
+  severity: "refuse",
+  rule: "a key with lockToState needs a salt from the partition STATE, which the reset wipes (Talos Linux, internal/pkg/encryption/keys/salted.go)",
+  repair: "add a key without lockToState and reboot the machine, or add the claims to server.keep.lose",
+});
+
+const VOLUME_KEYS_UNREAD = defineRule({
+  code: "VOLUME-KEYS-UNREAD",
+  severity: "hold",
+  rule: `a disk's keys must be known before a reset: ${VOLUME_LOCKED.rule}`,
+  repair: "check that talosctl can read the machine's machineconfig and volumestatus",
+});
+
+const VOLUME_ENCRYPTED = defineRule({
+  code: "VOLUME-ENCRYPTED",
+  severity: "warn",
+  rule: "the reset wipes the machine config, with its passphrases and KMS endpoints; nodeID and TPM keys also need the same hardware (Talos Linux, internal/pkg/encryption/keys)",
+  repair:
+    "reboot the machine if you have changed its keys since the last boot, and save its config in a safe place",
+});
 
 export const hasUnlockedKey = ({ keys }: EncryptedDisk): boolean =>
   keys.some(({ lockedToState }) => !lockedToState);
@@ -22,45 +41,42 @@ export function encryptionFindings(
   const kept = volumes.filter((volume) => !lose.includes(claimOf(volume) ?? ""));
   if (kept.length === 0) return [];
   const get = `talosctl --nodes ${address} get`;
-  const unread = (message: string, resource: string): Finding =>
-    hold("VOLUME-KEYS-UNREAD", `machine ${address}`, message, RULE, `check that ${get} ${resource} answers`);
-  if (running === null) return [unread("does not report whether its disks are encrypted", "machineconfig")];
+  const machine = `machine ${address}`;
+  if (running === null) {
+    const repair = `check that ${get} machineconfig answers`;
+    return [VOLUME_KEYS_UNREAD(machine, "does not report whether its disks are encrypted", { repair })];
+  }
 
   return (running.encryptedDisks ?? []).flatMap((disk) => {
     const names = kept
       .filter((volume) => mayBeOn(volume, disk, mounts ?? []))
       .map((volume) => claimOf(volume) ?? volume.name);
     if (names.length === 0) return [];
-    const subject = `Talos volume ${disk.id} of machine ${address}`;
+    const subject = `Talos volume ${disk.id} of ${machine}`;
     const copy = `the emergency copy of ${names.join(", ")}`;
-    const locked = (reason: string, repair: string): Finding =>
-      refuse(
-        "VOLUME-LOCKED",
-        subject,
-        `${reason}, so the reset may make ${copy} unreadable for good`,
-        RULE,
-        `${repair}. Between 'join' and 'handover' a reboot of a control plane interrupts the API. Or give up the copy: add the claims to server.keep.lose`,
-      );
+    const risk = `so the reset may make ${copy} permanently unreadable`;
     const addKey = "add a key of another type without lockToState in a new slot";
-    if (!hasUnlockedKey(disk))
-      return [locked("has only keys with lockToState", `keep these keys, ${addKey}, and reboot the machine`)];
+    const caveat =
+      "Between 'join' and 'handover' a reboot of a control plane interrupts the API. Or give up the copy: add the claims to server.keep.lose";
+    if (!hasUnlockedKey(disk)) {
+      const repair = `keep these keys, ${addKey}, and reboot the machine. ${caveat}`;
+      return [VOLUME_LOCKED(subject, `has only keys with lockToState, ${risk}`, { repair })];
+    }
     const opened = openedDisks?.find(({ id }) => id === disk.id);
-    if (opened === undefined)
-      return [unread(`does not report which keys open ${disk.id}`, `volumestatus ${disk.id}`)];
-    if (!unlockedKeyEnrolled(disk, opened))
-      return [
-        locked(
-          "has a key without lockToState in its config, but Talos does not show that key on the disk",
-          `keep the key that opens it today as it was at boot, ${addKey} if there is none, and reboot the machine; see ${get} volumestatus ${disk.id} -o yaml`,
-        ),
-      ];
+    if (opened === undefined) {
+      const repair = `check that ${get} volumestatus ${disk.id} answers`;
+      return [VOLUME_KEYS_UNREAD(machine, `does not report which keys open ${disk.id}`, { repair })];
+    }
+    if (!unlockedKeyEnrolled(disk, opened)) {
+      const message = `has a key without lockToState in its config, but Talos does not show that key on the disk, ${risk}`;
+      const repair = `keep the key that opens it today as it was at boot, ${addKey} if there is none, and reboot the machine; see ${get} volumestatus ${disk.id} -o yaml. ${caveat}`;
+      return [VOLUME_LOCKED(subject, message, { repair })];
+    }
     return [
-      warn(
-        "VOLUME-ENCRYPTED",
+      VOLUME_ENCRYPTED(
         subject,
         `is encrypted: ${copy} needs the keys that the machine config had at the last boot`,
-        "the reset wipes the machine config, with its passphrases and KMS endpoints; nodeID and TPM keys also need the same hardware (Talos Linux, internal/pkg/encryption/keys)",
-        `reboot the machine if you have changed its keys since, and save its config in a safe place: ${get} machineconfig v1alpha1 -o jsonpath='{.spec}'`,
+        { repair: `${VOLUME_ENCRYPTED.repair}: ${get} machineconfig v1alpha1 -o jsonpath='{.spec}'` },
       ),
     ];
   });

@@ -1,19 +1,19 @@
-/** Machines that run Talos Linux, as `talosctl` shows them, and what the old ones use. No secret is among it. */
+/** Facts about Talos Linux machines from `talosctl`, and about the load on the old machines. They contain no secrets. */
 
 export interface TalosFacts {
-  /** Release of the `talosctl` that asked. */
+  /** The version of `talosctl`. */
   readonly client: string;
-  /** One for each machine that was asked. */
+  /** One entry for each machine that was queried. */
   readonly machines: readonly MachineFacts[];
 }
 
 export interface MachineFacts {
   readonly address: string;
-  /** Null: it does not answer, or does not know the cluster yet. */
+  /** Null if the machine does not answer, or has not joined the cluster yet. */
   readonly version: string | null;
-  /** What runs. Null, as with what follows: not to be had. */
+  /** The active config. This field and the next two are null if they could not be read. */
   readonly running: MachineConfigFacts | null;
-  /** What is on disk: in try mode it is another one. */
+  /** The config on disk. It differs from the active one in try mode. */
   readonly persistent: MachineConfigFacts | null;
   readonly mounts: readonly MountFacts[] | null;
   /** Read only if the config gives an encrypted data disk a key without `lockToState`. */
@@ -40,17 +40,17 @@ export interface OpenedDisk {
 }
 
 export interface MountFacts {
-  /** What is mounted: a device such as `/dev/sda6`, or the kind of what has none, such as `overlay`. */
+  /** A device such as `/dev/sda6`, or the type of a file system without a device, such as `overlay`. */
   readonly filesystem: string;
   readonly path: string;
   readonly freeBytes: number;
 }
 
 export interface MachineConfigFacts {
-  /** Made of the Talos cluster's id, 16 hexadecimal digits: stands for etcd's cluster id, which Talos does not tell. */
+  /** 16 hexadecimal digits derived from the Talos cluster id. It replaces etcd's cluster id, which Talos does not report. */
   readonly clusterId: string;
   readonly type: string;
-  /** Null: given by the network. */
+  /** Null if the network assigns it. */
   readonly hostname: string | null;
   /** Hostname settings that Talos refuses together. */
   readonly hostnameConflict?: readonly string[];
@@ -65,39 +65,39 @@ export interface MachineConfigFacts {
   readonly encryptedDisks?: readonly EncryptedDisk[];
   /** The config's file, if `talosctl validate` rejects it. */
   readonly invalidFile?: string;
-  /** URL by which the cluster is called. */
+  /** The URL of the cluster's API. */
   readonly endpoint: string;
-  /** Of service-account tokens, the signing one first. */
+  /** The issuers of service-account tokens. The first one signs. */
   readonly issuers: readonly string[];
   readonly audiences: readonly string[];
-  /** Pods that are no part of the control plane may run there. */
+  /** Ordinary pods may be scheduled on the machine. */
   readonly takesPods: boolean;
   readonly kubePrism: boolean;
   /** `ghcr.io/siderolabs/installer:v1.13.9` */
   readonly installer: string | null;
   readonly nodeLabels: Readonly<Record<string, string>>;
   /**
-   * What a whole control plane has in common, such as `cluster.etcd.ca.crt`: path to a fingerprint of the value. Keys and tokens are
-   * among it, so that nobody needs to see them to compare them.
+   * The settings that all control-plane machines share, by path, such as `cluster.etcd.ca.crt`. The values are fingerprints,
+   * so keys and tokens can be compared without exposing them.
    */
   readonly shared: Readonly<Record<string, string>>;
 }
 
-/** Peaks of all old machines together. */
+/** The peak load of all old machines together. */
 export interface LoadFacts {
   readonly cpuCores: number;
   readonly memoryBytes: number;
-  /** Looked at, in hours, and how many of them have data. */
+  /** The length of the queried period. */
   readonly hours: number;
   readonly hoursWithData: number;
 }
 
-/** A service-account token as it lies on the machine of its pod. */
+/** A service-account token, read from the machine that runs its pod. */
 export interface TokenFacts {
   /** `namespace/name` */
   readonly pod: string;
   readonly node: string;
   readonly issuer: string;
-  /** What the API server says of it. */
+  /** The API server accepts the token. */
   readonly accepted: boolean;
 }

@@ -1,27 +1,27 @@
-/** Which API servers sign and accept which service-account tokens while the cluster's endpoint changes its name. */
+/** Computes the token issuers and audiences of an API server while the cluster's endpoint changes. */
 
-/** Of an API server. The first issuer signs, all are accepted (kube-apiserver, --service-account-issuer). */
+/** The first issuer signs, and all are accepted (kube-apiserver, --service-account-issuer). */
 export interface Issuers {
   readonly issuers: readonly string[];
-  /** A token is refused that is for none of them, whoever has signed it. */
+  /** A token must be for one of these audiences, whichever issuer signed it. */
   readonly audiences: readonly string[];
 }
 
-/** Where an issuer comes: `first` signs, `last` is accepted only; both leave all others. After `only` no other is accepted. */
+/** `first` signs and `last` is only accepted; both keep the other issuers. `only` removes them. */
 export type IssuerPlace = "first" | "last" | "only";
 
-/** What an API server has to have so that this issuer is in its place. The same again where it is there already. */
-export function placeIssuer(now: Issuers, issuer: string, place: IssuerPlace): Issuers {
+/** Moves or adds the issuer to this position. Idempotent. */
+export function placeIssuer(now: Issuers, issuer: string, position: IssuerPlace): Issuers {
   const put = (all: readonly string[]): string[] => {
     const others = [...new Set(all)].filter((one) => one !== issuer);
-    return place === "last" ? [...others, issuer] : [issuer, ...others];
+    return position === "last" ? [...others, issuer] : [issuer, ...others];
   };
-  if (place !== "only") return { issuers: put(now.issuers), audiences: put(now.audiences) };
-  // An audience of another name than any issuer was given on purpose: programs may have tokens for it.
+  if (position !== "only") return { issuers: put(now.issuers), audiences: put(now.audiences) };
+  // An audience that is not also an issuer was added on purpose, and clients may have tokens for it.
   return { issuers: [issuer], audiences: put(now.audiences.filter((one) => !now.issuers.includes(one))) };
 }
 
-/** As Talos fills them in: the endpoint is issuer and audience, unless `extraArgs` say otherwise. */
+/** Talos uses the endpoint as issuer and audience, unless these `extraArgs` are set. */
 export interface IssuerArgs {
   readonly "service-account-issuer": readonly string[];
   readonly "api-audiences": readonly string[];
@@ -32,10 +32,7 @@ export const issuerArgs = ({ issuers, audiences }: Issuers): IssuerArgs => ({
   "api-audiences": audiences,
 });
 
-/**
- * Part of a patch of a machine config. Null: the API server gets what follows from the endpoint, which needs no words where nothing
- * was said before.
- */
+/** A machine config patch. It can omit `apiServer` if the issuer should follow the endpoint and was never set explicitly. */
 export interface EndpointPatch {
   readonly cluster: {
     readonly controlPlane: { readonly endpoint: string };

@@ -1,4 +1,4 @@
-/** The list of what the old machines still have. */
+/** Writes the list of volumes that stay on the old machines as an emergency copy. */
 import type { VolumeFacts } from "../inventory.ts";
 import { matchesTerms, type Place } from "../workloads/node-affinity.ts";
 import { claimOf } from "./volumes.ts";

@@ -1,11 +1,11 @@
 /**
- * What is in a volume, so that two copies can be held against each other. Both sides list it with the same programs; their
- * words are compared, never interpreted.
+ * A listing of a volume's content, for comparing two copies. Both sides produce it with the same programs, so their output is
+ * compared but never interpreted.
  */
 
 /**
- * Kind, fingerprint (no blank in it), path. Kinds: `h` the SHA-256 of a file's content; `f`, `d`, `l`, `o` what a file, folder, link or
- * anything else is besides: rights, owner, time, target.
+ * A line holds kind, fingerprint (without spaces) and path. Kind `h` is the SHA-256 of a file's content. Kinds `f`, `d`, `l` and `o`
+ * are the metadata of a file, folder, link or other entry: mode, owner, time and link target.
  */
 const LINE = /^([hfdlo]) (\S+) (\.\/.*)$/;
 
@@ -13,22 +13,22 @@ const LINE = /^([hfdlo]) (\S+) (\.\/.*)$/;
 export type Manifest = ReadonlyMap<string, string>;
 
 export interface ManifestDifference {
-  /** Paths that the copy lacks, or has otherwise. */
+  /** Paths that are missing or different in the copy. */
   readonly missing: readonly string[];
   /** Paths that only the copy has. */
   readonly extra: readonly string[];
 }
 
-/** @throws Error for a line that is none: a list that is not understood proves nothing */
+/** @throws Error for a malformed line, because a partly read listing proves nothing */
 export function readManifest(text: string): Manifest {
   const entries = new Map<string, string>();
   for (const line of text.split("\n")) {
     if (line === "") continue;
-    const [, kind = "", print = "", path = ""] = LINE.exec(line) ?? [];
-    // A line end in a file's name, most likely.
+    const [, kind = "", fingerprint = "", path = ""] = LINE.exec(line) ?? [];
+    // The likely cause is a newline in a file name.
     if (path === "")
       throw new Error(`a line of the list of files is not understood: '${line.slice(0, 200)}'`);
-    entries.set(`${kind} ${path}`, print);
+    entries.set(`${kind} ${path}`, fingerprint);
   }
   return entries;
 }
@@ -55,6 +55,6 @@ export const isSame = ({ missing, extra }: ManifestDifference): boolean =>
 export const checksumList = (manifest: Manifest): string =>
   [...manifest]
     .filter(([key]) => key.startsWith("h "))
-    .map(([key, print]) => `${print}  ${key.slice(2)}\n`)
+    .map(([key, fingerprint]) => `${fingerprint}  ${key.slice(2)}\n`)
     .sort((a, b) => (a.slice(66) < b.slice(66) ? -1 : 1))
     .join("");

@@ -1,5 +1,5 @@
 /** Finds addresses and subnets in the new machine's config that still belong to the old machine. */
-import { refuse, warn, type Finding } from "../finding.ts";
+import { defineRule, type Finding } from "../finding.ts";
 import { contains, parseRange, type Range } from "../vpc/ranges.ts";
 import type { MachineConfigFacts } from "./facts.ts";
 
@@ -16,6 +16,20 @@ export interface Addresses {
   readonly new: string;
 }
 
+const JOIN_ADDRESS = defineRule({
+  code: "JOIN-ADDRESS",
+  severity: "refuse",
+  rule: "the old and the new machine run at the same time, so each needs its own addresses",
+  repair: "replace it with an address of the new machine",
+});
+
+const JOIN_SUBNET = defineRule({
+  code: "JOIN-SUBNET",
+  severity: "refuse",
+  rule: "etcd and the kubelet do not start until an address of the machine matches their subnets (Talos Linux, controllers/etcd/spec.go and controllers/k8s/nodeip.go)",
+  repair: "set it to the /32 of an address of the new machine",
+});
+
 export function ownAddressFindings(
   subject: string,
   old: MachineConfigFacts,
@@ -30,26 +44,24 @@ export function ownAddressFindings(
   const copied = (candidate.addresses ?? [])
     .filter(({ address }) => ofOld.includes(address))
     .map(({ path, address }) =>
-      // Any other address may repeat on purpose, in a separate network.
-      (address === addresses.old ? refuse : warn)(
-        "JOIN-ADDRESS",
-        subject,
-        `has the old machine's address ${address} in ${path}`,
-        "both machines run at the same time, so each needs its own addresses",
-        `replace it with an address of the new machine, such as ${addresses.new}`,
-      ),
+      JOIN_ADDRESS(subject, `has the old machine's address ${address} in ${path}`, {
+        // Any other address may repeat on purpose, in a separate network.
+        severity: address === addresses.old ? "refuse" : "warn",
+        repair: `${JOIN_ADDRESS.repair}, such as ${addresses.new}`,
+      }),
     );
   const unmatched = Object.entries(candidate.subnets ?? {})
     .filter(([, subnets]) => subnets.length > 0 && !ofNew.some((address) => selects(subnets, address)))
     .map(([path, subnets]) => {
       // DHCP may give the machine more addresses, so only a list that fits the old machine is refused.
       const fitsOld = ofOld.some((address) => selects(subnets, address));
-      return (fitsOld ? refuse : warn)(
-        "JOIN-SUBNET",
+      return JOIN_SUBNET(
         subject,
         `${path} is ${subnets.join(", ")}, which selects ${fitsOld ? "the old machine but " : ""}no known address of the new machine (${ofNew.join(", ")})`,
-        "etcd and the kubelet do not start until an address of the machine matches (Talos Linux, controllers/etcd/spec.go and controllers/k8s/nodeip.go)",
-        `set it to ${addresses.new}/32, or to the /32 of another address that the new machine gets`,
+        {
+          severity: fitsOld ? "refuse" : "warn",
+          repair: `set it to ${addresses.new}/32, or to the /32 of another address that the new machine gets`,
+        },
       );
     });
   return [...copied, ...unmatched];

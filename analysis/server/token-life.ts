@@ -3,9 +3,6 @@
 /** How long the plan waits for renewals, unless `server.verify.timeoutSeconds` is longer. */
 export const RENEWAL_WAIT_SECONDS = 7_200;
 
-export const RENEWAL_RULE =
-  "the kubelet renews a token after 80 % of its lifetime, or after 24 hours (Kubernetes, pkg/kubelet/token/token_manager.go)";
-
 /** @param lifetime  `expirationSeconds` in the pod's spec. The token's own `exp` may be a year later. */
 export const renewalSeconds = (lifetime: number): number => Math.min(lifetime * 0.8, 86_400);
 

@@ -1,6 +1,7 @@
-/** Volumes that are on the disks of single machines, and what happens to them when an application, or its machine, goes. */
-import { refuse, type Finding } from "../finding.ts";
+/** Local volumes, and what happens to them when their application moves or their machine is reset. */
+import { defineRule, type Finding } from "../finding.ts";
 import type { Inventory, PodFacts, VolumeFacts } from "../inventory.ts";
+import { counted } from "../support/text.ts";
 import { matchesTerms } from "../workloads/node-affinity.ts";
 import { gibibytes } from "./capacity.ts";
 import type { MountFacts } from "./facts.ts";
@@ -9,10 +10,10 @@ import type { MountFacts } from "./facts.ts";
 export const claimOf = ({ claim }: VolumeFacts): string | null =>
   claim === null ? null : `${claim.namespace}/${claim.name}`;
 
-const named = (volume: VolumeFacts): string =>
+const subjectOf = (volume: VolumeFacts): string =>
   `PersistentVolume ${volume.name} (${claimOf(volume) ?? "no claim"})`;
 
-/** Volumes that can be mounted on this node and on no other than these. */
+/** Volumes that at least one of these nodes can mount, and no other node. */
 export function volumesOnlyOn({ volumes = [], nodes }: Inventory, names: readonly string[]): VolumeFacts[] {
   const [inside, outside] = [true, false].map((wanted) =>
     nodes.filter(({ name }) => names.includes(name) === wanted),
@@ -25,13 +26,13 @@ export function volumesOnlyOn({ volumes = [], nodes }: Inventory, names: readonl
   );
 }
 
-/** The volume of a claim. Undefined: there is no such claim, or it is not bound. */
+/** The volume of a claim; undefined if the claim is missing or unbound. */
 export function volumeOf({ claims = [], volumes = [] }: Inventory, claim: string): VolumeFacts | undefined {
   const bound = claims.find(({ namespace, name }) => `${namespace}/${name}` === claim)?.volume;
   return volumes.find(({ name }) => name === bound);
 }
 
-/** Volumes that have to outlive their claims: of these claims, and all that are bound to these machines. */
+/** The volumes that must outlive their claims: the volumes of these claims, and all that are local to these nodes. */
 export function concerned(
   inventory: Inventory,
   claims: readonly string[],
@@ -41,7 +42,7 @@ export function concerned(
   return [...new Set([...named, ...volumesOnlyOn(inventory, nodes)])];
 }
 
-/** Those of these nodes that alone have the volume of one of these claims: who uses it runs there or nowhere. */
+/** The nodes, among those given, that alone can mount the volume of one of these claims. Its pods can run nowhere else. */
 export function holdersOf(
   inventory: Inventory,
   claims: readonly string[],
@@ -51,33 +52,42 @@ export function holdersOf(
   return nodes.filter((node) => volumesOnlyOn(inventory, [node]).some((volume) => volumes.has(volume)));
 }
 
+const VOLUME_RECLAIM = defineRule({
+  code: "VOLUME-RECLAIM",
+  severity: "hold",
+  rule: "unless its reclaim policy is Retain, a volume and its data are deleted with its claim (Kubernetes docs, Persistent Volumes: Reclaiming)",
+  repair: "set the volume's persistentVolumeReclaimPolicy to Retain",
+});
+
 export const retainFindings = (volumes: readonly VolumeFacts[]): Finding[] =>
   volumes
     .filter(({ reclaimPolicy }) => reclaimPolicy !== "Retain")
-    .map((volume) => ({
-      code: "VOLUME-RECLAIM",
-      severity: "hold",
-      subject: named(volume),
-      message: `has reclaim policy ${volume.reclaimPolicy}`,
-      rule: "a volume with another policy than Retain is deleted with its data as soon as its claim is gone (Kubernetes docs, Persistent Volumes: Reclaiming)",
-      repair: `kubectl patch pv ${volume.name} -p '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}'`,
-    }));
+    .map((volume) =>
+      VOLUME_RECLAIM(subjectOf(volume), `has reclaim policy ${volume.reclaimPolicy}`, {
+        repair: `kubectl patch pv ${volume.name} -p '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}'`,
+      }),
+    );
 
-/** Each claim that is to be moved is there and bound. */
+const CLAIM_UNBOUND = defineRule({
+  code: "CLAIM-UNBOUND",
+  severity: "refuse",
+  rule: "every claim in server.volumes must exist and be bound",
+  repair: "see `kubectl get pvc --all-namespaces`, and correct server.volumes",
+});
+
 export const claimFindings = (inventory: Inventory, claims: readonly string[]): Finding[] =>
   claims
     .filter((claim) => volumeOf(inventory, claim) === undefined)
-    .map((claim) =>
-      refuse(
-        "CLAIM-UNBOUND",
-        `PersistentVolumeClaim ${claim}`,
-        "is not there, or has no volume",
-        "only what is there can be copied",
-        "see `kubectl get pvc --all-namespaces`, and correct server.volumes",
-      ),
-    );
+    .map((claim) => CLAIM_UNBOUND(`PersistentVolumeClaim ${claim}`, "does not exist, or has no volume"));
 
-/** A volume on an old machine that nobody moves: its application would stay behind, or start empty. */
+const VOLUME_LEFT = defineRule({
+  code: "VOLUME-LEFT",
+  severity: "refuse",
+  rule: "a local volume does not move with its pod, and may be wiped with its machine. Its application would stay behind or start empty",
+  repair:
+    "before stage 'volumes', add its claim and application to server.volumes; after that stage, move it by hand. Or delete the claim if it is not needed",
+});
+
 export const forgottenFindings = (
   inventory: Inventory,
   nodes: readonly string[],
@@ -86,18 +96,21 @@ export const forgottenFindings = (
   volumesOnlyOn(inventory, nodes)
     .filter((volume) => volume.phase === "Bound" && !claims.includes(claimOf(volume) ?? ""))
     .map((volume) =>
-      refuse(
-        "VOLUME-LEFT",
-        named(volume),
-        `is on ${nodes.join(" or ")} only, and none of those that stage 'volumes' moves`,
-        "a volume on a machine's own disk does not move with its pod, and may be wiped with its machine",
-        "add its claim and application to server.volumes before that stage, and move it by hand after it; or delete the claim if nobody needs it",
+      VOLUME_LEFT(
+        subjectOf(volume),
+        `exists only on ${nodes.join(" or ")}, and stage 'volumes' does not move it`,
       ),
     );
 
 const HOST_PATH = "kubernetes.io/host-path";
 
-/** Folders of a machine whose volumes do not say of which: every node counts as one that has the data, the new one too. */
+const VOLUME_UNPLACED = defineRule({
+  code: "VOLUME-UNPLACED",
+  severity: "refuse",
+  rule: "a hostPath volume needs a node affinity. Otherwise it seems to exist on every node, including the new one, and its data is not copied",
+  repair: "add a node affinity for the node that has the data",
+});
+
 export const unplacedFindings = ({ volumes = [], pods }: Inventory): Finding[] =>
   volumes
     .filter(
@@ -116,19 +129,17 @@ export const unplacedFindings = ({ volumes = [], pods }: Inventory): Finding[] =
         },
       ];
       const patch = JSON.stringify({ spec: { nodeAffinity: { required: { nodeSelectorTerms: terms } } } });
-      return refuse(
-        "VOLUME-UNPLACED",
-        named(volume),
-        `is the folder ${volume.path ?? ""} of a machine, and does not say of which`,
-        "a volume on a machine's own disk names its node: else it counts as being everywhere, and its data is not copied",
-        `name the node that has the data: kubectl patch pv ${volume.name} -p '${patch}'`,
+      return VOLUME_UNPLACED(
+        subjectOf(volume),
+        `is the host folder ${volume.path ?? ""}, but names no node`,
+        { repair: `${VOLUME_UNPLACED.repair}: kubectl patch pv ${volume.name} -p '${patch}'` },
       );
     });
 
-/** On pods and claims that only copy. */
+/** Marks the pods and claims that exist only to copy a volume. */
 export const COPY_LABEL = { key: "app.kubernetes.io/managed-by", value: "cluster-migration" } as const;
 
-/** Who uses a claim besides the application that will be stopped. */
+/** The pods that use a claim but do not belong to the application that will be stopped. */
 export function strangersOf(
   pods: readonly PodFacts[],
   claim: string,
@@ -138,38 +149,46 @@ export function strangersOf(
     (pod) =>
       pod.phase !== "Succeeded" &&
       pod.phase !== "Failed" &&
-      // Left by a run that was cut short; the next one goes on with it.
+      // An interrupted run may leave a copy pod, which the next run reuses.
       pod.labels[COPY_LABEL.key] !== COPY_LABEL.value &&
       (pod.claims ?? []).some((name) => `${pod.namespace}/${name}` === claim) &&
       !isOwn(pod),
   );
 }
 
-/** @param reservePercent  of the disk: a file system that is full is one that fails */
+const VOLUME_SIZE = defineRule({
+  code: "VOLUME-SIZE",
+  severity: "hold",
+  rule: "the size of every volume must be known, to decide whether they all fit the new machine",
+  repair: "check the volume's spec.capacity",
+});
+
+export const MACHINE_DISK = defineRule({
+  code: "MACHINE-DISK",
+  severity: "refuse",
+  rule: "the volumes that move must fit the new machine's disk",
+  repair: "choose a larger disk, or remove unneeded data first",
+});
+
+/** Compares the volumes' declared capacity with the `free` bytes. */
 export function roomFindings(volumes: readonly VolumeFacts[], free: number, subject: string): Finding[] {
   const unknown = volumes.filter(({ bytes }) => bytes === undefined);
   const needed = volumes.reduce((sum, { bytes = 0 }) => sum + bytes, 0);
-  const findings: Finding[] = unknown.map((volume) => ({
-    code: "VOLUME-SIZE",
-    severity: "hold",
-    subject: named(volume),
-    message: "does not say how large it is",
-    rule: "what is not known never counts as passed",
-    repair: `see kubectl get pv ${volume.name} -o yaml, spec.capacity`,
-  }));
+  const findings = unknown.map((volume) =>
+    VOLUME_SIZE(subjectOf(volume), "does not report its size", {
+      repair: `check spec.capacity in kubectl get pv ${volume.name} -o yaml`,
+    }),
+  );
   if (needed <= free) return findings;
   const largest = [...volumes].sort((a, b) => (b.bytes ?? 0) - (a.bytes ?? 0))[0];
   return [
     ...findings,
-    refuse(
-      "MACHINE-DISK",
+    MACHINE_DISK(
       subject,
-      `has ${gibibytes(free)} for volumes, and ${volumes.length} need ${gibibytes(needed)}` +
+      `has ${gibibytes(free)} for volumes, but the declared capacity of ${counted(volumes.length, "volume")} is ${gibibytes(needed)}` +
         (largest === undefined
           ? ""
-          : `, the largest ${claimOf(largest) ?? largest.name} with ${gibibytes(largest.bytes ?? 0)}`),
-      "every volume that moves fits the new machine, as large as it was asked for",
-      "take a larger disk, or clear up first",
+          : `; the largest is ${claimOf(largest) ?? largest.name} with ${gibibytes(largest.bytes ?? 0)}`),
     ),
   ];
 }
@@ -184,18 +203,25 @@ export const mountOf = (mounts: readonly MountFacts[], path: string): MountFacts
 const WIPED = ["/var", "/system/state"];
 
 /**
- * Whether this is a disk or partition of its own, which outlives a reset. Talos keeps what is written to `/opt` and other overlays below
- * /var/system/overlays, and a folder of /var that is mounted elsewhere as well has its device.
+ * Whether the mount is a separate disk or partition, which survives a reset. Overlays such as `/opt` do not, because Talos stores
+ * them below /var/system/overlays. A bind mount of a folder in /var shows the device of /var.
  */
 const isKept = (mounts: readonly MountFacts[], { path, filesystem }: MountFacts): boolean =>
   path !== "/" &&
   filesystem.startsWith("/dev/") &&
   !mounts.some((one) => WIPED.includes(one.path) && one.filesystem === filesystem);
 
+const VOLUME_WIPED = defineRule({
+  code: "VOLUME-WIPED",
+  severity: "refuse",
+  rule: "the old machines' data must remain as an emergency copy until their contract ends",
+  repair: "copy the data elsewhere first, or add the claim to server.keep.lose",
+});
+
 /**
- * Old machines are reset without their data disks. But a local volume may lie on EPHEMERAL itself, as with the local path
- * provisioner below /var: then its emergency copy goes with the reset.
- * @param mounts  of the machine that the volumes are on
+ * A reset spares the data disks. But a local volume may be on EPHEMERAL, as with the local path provisioner below /var, and
+ * then the reset wipes its emergency copy.
+ * @param mounts  the mounts of the machine that holds the volumes
  */
 export const wipedFindings = (
   volumes: readonly VolumeFacts[],
@@ -204,22 +230,18 @@ export const wipedFindings = (
 ): Finding[] =>
   volumes.flatMap((volume) => {
     const { path } = volume;
-    // A volume of a network or of another driver is on no partition of the machine.
+    // Network volumes and those of other drivers are not on the machine's partitions.
     if (path === undefined || path === null) return [];
-    // What is in use is no copy of anything, whatever the config says.
+    // A bound volume holds live data, so `lose` does not apply to it.
     const inUse = volume.phase === "Bound";
     if (!inUse && lose.includes(claimOf(volume) ?? "")) return [];
     const mount = mountOf(mounts, path);
     if (mount !== undefined && isKept(mounts, mount)) return [];
     return [
-      refuse(
-        "VOLUME-WIPED",
-        named(volume),
-        `is in ${path}, which the reset wipes with the partition EPHEMERAL`,
-        "the old machines' data stays as an emergency copy until their contract ends",
-        inUse
-          ? "its claim still uses it: move it first, or delete the claim if nobody needs it"
-          : `copy it away from there first; or say that this copy may go: pulumi config set --path 'server.keep.lose[0]' ${claimOf(volume) ?? ""}`,
-      ),
+      VOLUME_WIPED(subjectOf(volume), `is in ${path}, which the reset wipes with the partition EPHEMERAL`, {
+        repair: inUse
+          ? "its claim still uses it: move it first, or delete the claim if it is not needed"
+          : `copy the data elsewhere first, or accept the loss of this copy: pulumi config set --path 'server.keep.lose[0]' ${claimOf(volume) ?? ""}`,
+      }),
     ];
   });

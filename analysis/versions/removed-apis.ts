@@ -1,21 +1,22 @@
 /**
- * Manifests that the API server no longer takes after an upgrade. Objects that are there stay, and are given out in a later version
- * of their API; who applies the old manifest once more is refused. Source: Kubernetes, deprecated API migration guide.
+ * Finds manifests that the API server rejects after an upgrade. Existing objects stay and are served in a newer API version, but
+ * applying the old manifest again fails. Source: Kubernetes, deprecated API migration guide.
  */
-import { refuse, warn, type Finding } from "../finding.ts";
-import { isObject, nameOf } from "./removed-labels.ts";
+import { defineRule, type Finding, type Severity } from "../finding.ts";
+import { isObject } from "../support/json.ts";
+import { nameOf } from "./removed-labels.ts";
 import { atLeast } from "./versions.ts";
 
 interface RemovedApi {
   readonly goneIn: string;
   readonly apiVersion: string;
-  /** Undefined: all that it had. */
+  /** Undefined means all kinds. */
   readonly kinds?: readonly string[];
-  /** One that the version before `goneIn` serves already: manifests are written anew before the upgrade. Null: there is none. */
+  /** A replacement that is served before `goneIn`, so manifests can be converted before the upgrade. Null if there is none. */
   readonly successor: string | null;
 }
 
-/** Of these groups `v1` takes the place of `v1beta1`. */
+/** In these groups `v1` replaces `v1beta1`. */
 const becameStable = (goneIn: string, ...groups: readonly string[]): RemovedApi[] =>
   groups.map((group) => ({ goneIn, apiVersion: `${group}/v1beta1`, successor: `${group}/v1` }));
 
@@ -73,7 +74,7 @@ const REMOVED: readonly RemovedApi[] = [
   {
     goneIn: "1.29.0",
     apiVersion: "flowcontrol.apiserver.k8s.io/v1beta2",
-    // `v1` is there from 1.29 on only.
+    // `v1` is not served before 1.29.
     successor: "flowcontrol.apiserver.k8s.io/v1beta3",
   },
   {
@@ -83,48 +84,63 @@ const REMOVED: readonly RemovedApi[] = [
   },
 ];
 
-const RULE = "an API server takes no manifest of an API version that it does not serve any more";
-/** As kubectl writes it: its keys are in order. */
+const UPGRADE_API_REMOVED = defineRule({
+  code: "UPGRADE-API-REMOVED",
+  severity: "refuse",
+  rule: "the API server rejects manifests of an API version that it no longer serves (Kubernetes, deprecated API migration guide)",
+  repair: "convert the manifest before the upgrade with kubectl convert, or use a newer release of its chart",
+});
+
+/** kubectl sorts the keys of the last applied configuration. */
 const APPLIED = /^\{"apiVersion":"([^"]+)","kind":"([^"]+)"/;
 
 /**
- * Refuses manifests; warns of objects that were made by one, as far as kubectl has noted it down, and of those that go altogether.
- * @param objects of the cluster, which have a UID, and manifests, which have none
+ * Refuses outdated manifests. Warns of live objects that kubectl last applied from one, and of objects whose kind is removed.
+ * @param objects live objects, which have a UID, and manifests, which have none
  * @throws VersionError
  */
 export function removedApiFindings(
   { from, to }: { readonly from: string; readonly to: string },
   objects: readonly unknown[],
 ): Finding[] {
-  const going = REMOVED.filter(({ goneIn }) => !atLeast(from, goneIn) && atLeast(to, goneIn));
+  const removals = REMOVED.filter(({ goneIn }) => !atLeast(from, goneIn) && atLeast(to, goneIn));
   const removed = (apiVersion: unknown, kind: unknown): RemovedApi | undefined =>
-    going.find((one) => one.apiVersion === apiVersion && (one.kinds?.some((each) => each === kind) ?? true));
-  if (going.length === 0) return [];
+    removals.find(
+      (one) => one.apiVersion === apiVersion && (one.kinds?.some((each) => each === kind) ?? true),
+    );
+  if (removals.length === 0) return [];
   return objects.flatMap((object) => {
     if (!isObject(object) || !isObject(object["metadata"])) return [];
     const { apiVersion, kind, metadata } = object;
     const subject = nameOf(object);
     const own = removed(apiVersion, kind);
     if (own !== undefined && metadata["uid"] === undefined)
-      return [refuse("UPGRADE-API-REMOVED", subject, ...told(own, "is a manifest of"))];
+      return [removalFinding(subject, "is a manifest of", own, "refuse")];
     if (own?.successor === null)
-      return [warn("UPGRADE-API-REMOVED", subject, ...told(own, "goes with the upgrade: it is of"))];
+      return [removalFinding(subject, "disappears with the upgrade: it belongs to", own, "warn")];
     const { annotations } = metadata;
     const note = isObject(annotations) ? annotations["kubectl.kubernetes.io/last-applied-configuration"] : "";
-    const [, version, made] = APPLIED.exec(typeof note === "string" ? note : "") ?? [];
-    const applied = removed(version, made);
+    const [, appliedVersion, appliedKind] = APPLIED.exec(typeof note === "string" ? note : "") ?? [];
+    const applied = removed(appliedVersion, appliedKind);
     if (applied === undefined) return [];
-    return [warn("UPGRADE-API-REMOVED", subject, ...told(applied, "was last applied from a manifest of"))];
+    return [removalFinding(subject, "was last applied from a manifest of", applied, "warn")];
   });
 }
 
-const told = (
+const removalFinding = (
+  subject: string,
+  relation: string,
   { apiVersion, goneIn, successor }: RemovedApi,
-  how: string,
-): [message: string, rule: string, repair: string] => [
-  `${how} ${apiVersion}, which is not served from ${goneIn.replace(/\.0$/, "")} on`,
-  RULE,
-  successor === null
-    ? "have what it does done otherwise before the upgrade (Pod Security Admission), then delete it"
-    : `write it as ${successor} before the upgrade: kubectl convert --output-version ${successor}, or the chart's newer release`,
-];
+  severity: Severity,
+): Finding =>
+  UPGRADE_API_REMOVED(
+    subject,
+    `${relation} ${apiVersion}, which is removed in ${goneIn.replace(/\.0$/, "")}`,
+    {
+      severity,
+      repair:
+        successor === null
+          ? "replace it with Pod Security Admission before the upgrade, then delete it"
+          : `convert it before the upgrade with kubectl convert --output-version ${successor}, or use a newer release of its chart`,
+    },
+  );

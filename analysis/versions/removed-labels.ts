@@ -1,20 +1,34 @@
 /**
- * Selectors that a Kubernetes upgrade empties, because it takes a node label away. Custom resources count as much as pods:
+ * Finds selectors that stop matching because a Kubernetes upgrade removes a node label. Custom resources matter as much as pods:
  * a BGP peer that selected its route reflectors by the `master` label took a whole cluster's network down for 314 minutes.
  */
 
-import type { Finding } from "../finding.ts";
+import { defineRule, type Finding } from "../finding.ts";
+import { isObject, type JsonObject } from "../support/json.ts";
 import { type Version, atLeast, formatMinor, parseVersion } from "./versions.ts";
+
+const UPGRADE_LABEL_REMOVED = defineRule({
+  code: "UPGRADE-LABEL-REMOVED",
+  severity: "refuse",
+  rule: "a selector must not depend on a node label that the upgrade removes (kubernetes/enhancements, KEP 2067)",
+  repair: "select by the new label, or by either, before the upgrade",
+});
+
+const UPGRADE_TAINT_REMOVED = defineRule({
+  code: "UPGRADE-TAINT-REMOVED",
+  severity: "warn",
+  rule: "control-plane nodes have the taint node-role.kubernetes.io/control-plane since 1.24, and pods on them must tolerate it (kubernetes/enhancements, KEP 2067)",
+  repair: "add a toleration for the new taint",
+});
 
 export interface RemovedLabel {
   readonly label: string;
-  /** What is there in its place. */
   readonly successor: string;
   /** First version whose nodes come without the label. */
   readonly labelGoneIn: string;
-  /** First version whose nodes come without the taint of that key. Null: they never came with one. */
+  /** First version whose nodes come without the taint of that key; null if they never had it. */
   readonly taintGoneIn: string | null;
-  /** Nodes that have it keep it: only new ones come without. */
+  /** Existing nodes keep the label, and only new nodes lack it. */
   readonly kept?: boolean;
 }
 
@@ -28,7 +42,7 @@ export const REMOVED_LABELS: readonly RemovedLabel[] = [
   },
 ];
 
-/** k3s and RKE2 set it ten minors longer, and no taint (k3s-io/k3s#11117, rancher/rke2#7042). */
+/** k3s and RKE2 set the label for ten more minors, and never set the taint (k3s-io/k3s#11117, rancher/rke2#7042). */
 const REMOVED_BY_RANCHER: readonly RemovedLabel[] = REMOVED_LABELS.map((one) => ({
   ...one,
   labelGoneIn: "1.34.0",
@@ -38,7 +52,7 @@ const REMOVED_BY_RANCHER: readonly RemovedLabel[] = REMOVED_LABELS.map((one) => 
 
 const isRancher = ({ vendor }: Version): boolean => /^\+(k3s|rke2)/.test(vendor);
 
-/** Its machine-config operator goes on to set the label, beside its successor (openshift/openshift-docs#90331). */
+/** OpenShift's machine-config operator keeps setting both labels (openshift/openshift-docs#90331). */
 const isOpenShiftNode = (object: unknown): boolean =>
   isObject(object) &&
   object["kind"] === "Node" &&
@@ -47,9 +61,9 @@ const isOpenShiftNode = (object: unknown): boolean =>
   Object.hasOwn(object["metadata"]["labels"], "node.openshift.io/os_id");
 
 /**
- * `objects`: anything that `kubectl get -o json` gives, custom resources included; `status` is not looked at, nor
- * `metadata` but for annotations that select. Refuses selectors that would select otherwise after the step, warns of mere preferences and of tolerations without
- * their successor. A selector that has the successor as an alternative is fine.
+ * Refuses selectors that would match differently after the upgrade, unless they accept the new label as an alternative. Warns of
+ * scheduling preferences, and of tolerations that lack the new taint.
+ * @param objects any output of `kubectl get -o json`. `status` is ignored, and so is `metadata` except for selector annotations.
  * @throws VersionError
  */
 export function removedLabelFindings(
@@ -74,11 +88,11 @@ export function removedLabelFindings(
   return findings;
 }
 
-/** Nodes have the taint themselves; the others tell of something. */
+/** Nodes carry the taint themselves, and the other kinds only describe objects. */
 const NO_SELECTORS: readonly unknown[] = ["Node", "Event", "ControllerRevision", "CustomResourceDefinition"];
 
-/** Also what is over: a finished pod or Job, and the ReplicaSet that a Deployment keeps of a former revision. */
-function selectsNothing({ kind, metadata, spec, status }: Json): boolean {
+/** Also true for a finished pod or Job, and for the ReplicaSet of a Deployment's earlier revision. */
+function selectsNothing({ kind, metadata, spec, status }: JsonObject): boolean {
   if (kind === "Pod")
     return isObject(status) && (status["phase"] === "Succeeded" || status["phase"] === "Failed");
   if (kind === "Job") return isObject(status) && status["completionTime"] !== undefined;
@@ -97,7 +111,7 @@ const crosses = (from: Version, to: Version, gone: string): boolean =>
 
 interface Use {
   readonly path: string;
-  /** Scheduling goes on without a node that fits. */
+  /** The pod is scheduled even if no node matches. */
   readonly preference: boolean;
 }
 
@@ -106,7 +120,7 @@ interface Uses {
   readonly tolerations: string[];
 }
 
-function usesOf(object: Json, one: RemovedLabel): Uses {
+function usesOf(object: JsonObject, one: RemovedLabel): Uses {
   const uses: Uses = { selectors: [], tolerations: [] };
   for (const [key, value] of Object.entries(object)) {
     if (key !== "metadata" && key !== "status") walk(value, [key], one, uses);
@@ -118,7 +132,7 @@ function usesOf(object: Json, one: RemovedLabel): Uses {
   return uses;
 }
 
-/** Of a namespace for its pods (admission plugin PodNodeSelector), of a Service for its load balancer's targets. */
+/** Annotations that select nodes: for a namespace's pods (admission plugin PodNodeSelector), or for a Service's load balancer. */
 const SELECTS = /\/(node-selector|.*-target-node-labels)$/;
 
 function walk(value: unknown, path: readonly string[], one: RemovedLabel, uses: Uses): void {
@@ -135,16 +149,16 @@ function walk(value: unknown, path: readonly string[], one: RemovedLabel, uses: 
     return;
   }
   if (Array.isArray(value)) {
-    // What taints nodes selects none: Cluster API's KubeadmControlPlane, Karpenter's NodePool.
+    // A list of taints selects no nodes, as in Cluster API's KubeadmControlPlane or Karpenter's NodePool.
     if (/taints$/i.test(path.at(-1) ?? "")) return;
-    // Custom resources have others too, such as Calico's `controlPlaneTolerations`.
+    // Custom resources use other field names too, such as Calico's `controlPlaneTolerations`.
     if (/tolerations$/i.test(path.at(-1) ?? "")) {
       const at = value.findIndex((item) => isObject(item) && item["key"] === one.label);
       if (at >= 0 && !value.some((item) => toleratesSuccessor(item, one)))
         uses.tolerations.push(`${path.join(".")}.${at}`);
       return;
     }
-    // The terms of a node affinity are alternatives, as MetalLB's `nodeSelectors` are: one that names the successor, and not both, is enough.
+    // Node affinity terms and MetalLB's `nodeSelectors` are alternatives, so one term with only the new label is enough.
     const texts = /selector(s|terms)$/i.test(path.at(-1) ?? "")
       ? value.map((term) => JSON.stringify(term))
       : [];
@@ -173,7 +187,7 @@ function toleratesSuccessor(item: unknown, { successor }: RemovedLabel): boolean
   return key === successor || ((key === undefined || key === "") && item["operator"] === "Exists");
 }
 
-/** Whoever keeps off nodes with either label goes on to keep off the same ones. */
+/** A selector that excludes both labels excludes the same nodes after the upgrade. */
 const excludes = (item: unknown, label: string): boolean =>
   isObject(item) &&
   item["key"] === label &&
@@ -182,7 +196,7 @@ const excludes = (item: unknown, label: string): boolean =>
 const excludesBoth = (text: string, { label, successor }: RemovedLabel): boolean =>
   [label, successor].every((one) => new RegExp(`!\\s*(has\\(\\s*)?${escaped(one)}`).test(text));
 
-/** Of both labels: one is enough, unless a selector wants both. A script of several lines is none. */
+/** Whether a text with both labels needs only one of them. A text of several lines is a script, not a selector. */
 const isAlternative = (text: string): boolean => !text.includes("&&") || /\|\||\n/.test(text);
 
 const escaped = (label: string): string => label.replace(/[.*+?^${}()|[\]\\]/g, "\\$&");
@@ -192,35 +206,21 @@ const mentions = (text: string, label: string): boolean =>
 
 function selectorFinding(subject: string, { path, preference }: Use, one: RemovedLabel): Finding {
   const gone = formatMinor(parseVersion(one.labelGoneIn));
-  return {
-    code: "UPGRADE-LABEL-REMOVED",
+  const message = `${path} selects by the node label ${one.label}, which no ${one.kept === true ? "new " : ""}node has in ${gone} and later`;
+  return UPGRADE_LABEL_REMOVED(subject, message, {
     severity: preference || one.kept === true ? "warn" : "refuse",
-    subject,
-    message: `${path} goes by the node label ${one.label}, which no ${one.kept === true ? "new " : ""}node has from ${gone} on`,
-    rule: `${gone} replaces the label ${one.label} by ${one.successor}`,
     repair: `select by ${one.successor}, or by either, before the upgrade`,
-  };
+  });
 }
 
 function tolerationFinding(subject: string, path: string, one: RemovedLabel): Finding {
   const gone = formatMinor(parseVersion(one.taintGoneIn ?? one.labelGoneIn));
-  return {
-    code: "UPGRADE-TAINT-REMOVED",
-    severity: "warn",
-    subject,
-    message: `${path} tolerates the taint ${one.label}, but not ${one.successor}, which takes its place`,
-    rule: `control-plane nodes are tainted ${one.successor} from 1.24 on, and no longer ${one.label} from ${gone} on`,
-    repair: `add a toleration of ${one.successor}`,
-  };
+  const message = `${path} tolerates the taint ${one.label}, which is removed in ${gone}, but not its replacement ${one.successor}`;
+  return UPGRADE_TAINT_REMOVED(subject, message, { repair: `add a toleration for ${one.successor}` });
 }
 
-type Json = Readonly<Record<string, unknown>>;
-
-export const isObject = (value: unknown): value is Json =>
-  typeof value === "object" && value !== null && !Array.isArray(value);
-
 /** `Deployment shop/web`. */
-export function nameOf(object: Json): string {
+export function nameOf(object: JsonObject): string {
   const metadata = isObject(object["metadata"]) ? object["metadata"] : object;
   const text = (value: unknown): string | null => (typeof value === "string" && value !== "" ? value : null);
   const namespace = text(metadata["namespace"]);

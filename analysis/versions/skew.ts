@@ -1,10 +1,9 @@
 /**
- * The published version-skew policy (kubernetes.io/releases/version-skew-policy) as arithmetic: which version of each
- * component is supported beside which API servers. With API servers of two minors, half-way through an upgrade,
- * the windows narrow to what both support.
+ * The version-skew policy (kubernetes.io/releases/version-skew-policy): which versions of each component the API servers support.
+ * While API servers run two minors during an upgrade, the windows narrow to what both support.
  */
 
-import type { Finding } from "../finding.ts";
+import { defineRule, type Finding } from "../finding.ts";
 import {
   type Minor,
   type Version,
@@ -17,7 +16,42 @@ import {
 
 export const SKEW_RULE = "version-skew policy, kubernetes.io/releases/version-skew-policy";
 
-/** Both ends are supported. `min` above `max` means that nothing is (API servers too far apart). */
+export const VERSION_UNREADABLE = defineRule({
+  code: "VERSION-UNREADABLE",
+  severity: "refuse",
+  rule: "a version that cannot be parsed never counts as supported",
+  repair: "check which version this component reports",
+});
+
+const SKEW_APISERVERS = defineRule({
+  code: "SKEW-APISERVERS",
+  severity: "refuse",
+  rule: `all API servers must be within one minor of each other (${SKEW_RULE})`,
+  repair: "upgrade the oldest API servers first, one minor at a time",
+});
+
+export const SKEW_TOO_NEW = defineRule({
+  code: "SKEW-TOO-NEW",
+  severity: "refuse",
+  rule: `no component may be a newer minor than the oldest API server, except kubectl by one (${SKEW_RULE})`,
+  repair: "upgrade the control plane first, or use an older version of the component",
+});
+
+export const SKEW_TOO_OLD = defineRule({
+  code: "SKEW-TOO-OLD",
+  severity: "refuse",
+  rule: `kubelet and kube-proxy may be three minors behind the newest API server (two before 1.25), and other components one (${SKEW_RULE})`,
+  repair: "upgrade the component first",
+});
+
+const SKEW_PROXY_KUBELET = defineRule({
+  code: "SKEW-PROXY-KUBELET",
+  severity: "refuse",
+  rule: `kube-proxy must be within three minors of the kubelet on its node, or two if it is older than 1.25 (${SKEW_RULE})`,
+  repair: "bring both to the same minor",
+});
+
+/** An inclusive range. It is empty (`min` above `max`) if the API servers are too far apart. */
 export interface Range {
   readonly min: Minor;
   readonly max: Minor;
@@ -33,7 +67,7 @@ export interface SkewWindow {
   readonly kubectl: Range;
 }
 
-/** @throws RangeError on an empty list: without an API server there is nothing to measure against. */
+/** @throws RangeError on an empty list */
 export function skewWindow(apiservers: readonly Minor[]): SkewWindow {
   const ordered = [...apiservers].sort(compareMinors);
   const oldest = ordered[0];
@@ -74,8 +108,8 @@ export const SKEW_ANSWER_KEYS = [
 export type SkewAnswers = Readonly<Record<(typeof SKEW_ANSWER_KEYS)[number], string>>;
 
 /**
- * The answers for API servers at these minors. `next_upgrade_target` of a control plane in mixed versions is its newest
- * minor: the API servers that lag come first, since three minors at once are never supported.
+ * The answers for API servers at these minors. If their versions are mixed, `next_upgrade_target` is the newest of them: the
+ * older servers must catch up first, because three minors at once are never supported.
  * @throws RangeError on an empty list, and when the API servers are more than one minor apart.
  */
 export function skewAnswers(apiservers: readonly Minor[]): SkewAnswers {
@@ -98,7 +132,7 @@ export function skewAnswers(apiservers: readonly Minor[]): SkewAnswers {
   };
 }
 
-/** A running component: `name` says which one (a node's name for kubelet and kube-proxy). */
+/** A running component. For kubelet and kube-proxy, `name` is the node's name. */
 export interface Running {
   readonly name: string;
   readonly version: string;
@@ -114,28 +148,23 @@ export interface Components {
   readonly kubectl?: string;
 }
 
-/** Everything that is outside the window of the API servers given, each component named. */
+/** Reports every component that is outside the API servers' skew window. */
 export function checkComponents(components: Components): Finding[] {
   const findings: Finding[] = [];
   const apiservers = readAll("kube-apiserver", components.apiservers, findings).map(({ version }) => version);
   if (apiservers.length === 0) {
-    return [...findings, unreadable("kube-apiserver", "no API server with a readable version is known")];
+    return [...findings, VERSION_UNREADABLE("kube-apiserver", "no API server has a readable version")];
   }
   const window = skewWindow(apiservers);
   const { oldestApiserver: oldest, newestApiserver: newest } = window;
   if (!withinOneMinor(oldest, newest)) {
-    findings.push({
-      code: "SKEW-APISERVERS",
-      severity: "refuse",
-      subject: "kube-apiserver",
-      message: `the API servers run ${formatMinor(oldest)} and ${formatMinor(newest)}, more than one minor apart`,
-      rule: `the newest and the oldest API server are within one minor: ${SKEW_RULE}`,
-      repair: `bring the oldest API servers up to ${formatMinor(shiftMinor(newest, -1))} first, one minor at a time`,
-    });
+    const message = `the API servers run ${formatMinor(oldest)} and ${formatMinor(newest)}, more than one minor apart`;
+    const repair = `upgrade the oldest API servers to ${formatMinor(shiftMinor(newest, -1))} first, one minor at a time`;
+    findings.push(SKEW_APISERVERS("kube-apiserver", message, { repair }));
   }
   const check = (kind: string, range: Range, running: readonly Running[] | undefined): void => {
     for (const { name, version } of readAll(kind, running ?? [], findings)) {
-      if (!inRange(version, range)) findings.push(outside(kind, name, version, range, window));
+      if (!inRange(version, range)) findings.push(outsideWindow(kind, name, version, range, window));
     }
   };
   check("kubelet", window.kubelet, components.kubelets);
@@ -146,7 +175,7 @@ export function checkComponents(components: Components): Finding[] {
   if (components.kubectl !== undefined) {
     check("kubectl", window.kubectl, [{ name: "on this machine", version: components.kubectl }]);
   }
-  return [...findings, ...proxiesBesideKubelets(components.kubeProxies ?? [], components.kubelets ?? [])];
+  return [...findings, ...proxyFindings(components.kubeProxies ?? [], components.kubelets ?? [])];
 }
 
 /**
@@ -163,7 +192,13 @@ export function checkNodePools(apiservers: readonly string[], pools: readonly Ru
 const withinOneMinor = (oldest: Minor, newest: Minor): boolean =>
   oldest.major === newest.major && newest.minor - oldest.minor <= 1;
 
-function outside(kind: string, name: string, version: Version, range: Range, window: SkewWindow): Finding {
+function outsideWindow(
+  kind: string,
+  name: string,
+  version: Version,
+  range: Range,
+  window: SkewWindow,
+): Finding {
   const { oldestApiserver: oldest, newestApiserver: newest } = window;
   const tooNew = compareMinors(version, range.max) > 0;
   const servers =
@@ -176,26 +211,24 @@ function outside(kind: string, name: string, version: Version, range: Range, win
       : compareMinors(range.min, range.max) === 0
         ? `only ${formatMinor(range.max)} is supported`
         : `${formatMinor(range.min)} to ${formatMinor(range.max)} are supported`;
+  const subject = `${kind} ${name}`;
+  const message = `${version.text} is too ${tooNew ? "new" : "old"} for the ${servers}: ${supported}`;
+  if (tooNew) {
+    const repair =
+      kind === "kubectl"
+        ? `use kubectl ${formatMinor(range.max)}, or the same version as the API server`
+        : `upgrade the control plane first, or use ${formatMinor(range.max)} here`;
+    return SKEW_TOO_NEW(subject, message, { repair });
+  }
   const control = kind !== "kubelet" && kind !== "kube-proxy" && kind !== "kubectl";
   // 1.2 for 1.20: YAML and spreadsheets read the unquoted version as a number.
   const whole = { major: version.major, minor: version.minor * 10 };
   const hint = inRange(whole, range) ? `did you mean ${formatMinor(whole)}, in quotes? Otherwise: ` : "";
-  return {
-    code: tooNew ? "SKEW-TOO-NEW" : "SKEW-TOO-OLD",
-    severity: "refuse",
-    subject: `${kind} ${name}`,
-    message: `${version.text} is too ${tooNew ? "new" : "old"} for the ${servers}: ${supported}`,
-    rule: SKEW_RULE,
-    repair: tooNew
-      ? kind === "kubectl"
-        ? `use a kubectl of ${formatMinor(range.max)} or of the API server's own version`
-        : `upgrade the control plane first, or use ${formatMinor(range.max)} here`
-      : `${hint}upgrade it to ${formatMinor(control ? range.max : range.min)} or newer first`,
-  };
+  const repair = `${hint}upgrade it to ${formatMinor(control ? range.max : range.min)} or newer first`;
+  return SKEW_TOO_OLD(subject, message, { repair });
 }
 
-/** A kube-proxy is within three minors of the kubelet beside it, two if it is older than 1.25. */
-function proxiesBesideKubelets(proxies: readonly Running[], kubelets: readonly Running[]): Finding[] {
+function proxyFindings(proxies: readonly Running[], kubelets: readonly Running[]): Finding[] {
   const kubeletOf = new Map(kubelets.map(({ name, version }) => [name, version]));
   return proxies.flatMap(({ name, version }) => {
     const proxy = readVersion(version);
@@ -204,16 +237,8 @@ function proxiesBesideKubelets(proxies: readonly Running[], kubelets: readonly R
     const limit = compareMinors(proxy.version, { major: 1, minor: 25 }) < 0 ? 2 : 3;
     const apart = Math.abs(proxy.version.minor - kubelet.version.minor);
     if (proxy.version.major === kubelet.version.major && apart <= limit) return [];
-    return [
-      {
-        code: "SKEW-PROXY-KUBELET",
-        severity: "refuse",
-        subject: `kube-proxy ${name}`,
-        message: `kube-proxy ${version} and kubelet ${kubelet.version.text} on this node are ${apart} minors apart`,
-        rule: `kube-proxy is within ${limit} minors of the kubelet it runs beside: ${SKEW_RULE}`,
-        repair: "bring both to the same minor",
-      },
-    ];
+    const message = `kube-proxy ${version} and kubelet ${kubelet.version.text} on this node are ${apart} minors apart, but the limit is ${limit}`;
+    return [SKEW_PROXY_KUBELET(`kube-proxy ${name}`, message)];
   });
 }
 
@@ -226,18 +251,7 @@ function readAll(kind: string, running: readonly Running[], findings: Finding[])
   return running.flatMap(({ name, version }) => {
     const read = readVersion(version);
     if (read.ok) return [{ name, version: read.version }];
-    findings.push(unreadable(`${kind} ${name}`, read.error.message));
+    findings.push(VERSION_UNREADABLE(`${kind} ${name}`, read.error.message));
     return [];
   });
-}
-
-function unreadable(subject: string, message: string): Finding {
-  return {
-    code: "VERSION-UNREADABLE",
-    severity: "refuse",
-    subject,
-    message,
-    rule: "what can't be read is not decided, never passed",
-    repair: "look at the version that this component reports",
-  };
 }

@@ -1,14 +1,28 @@
-/** Which Kubernetes a release of Talos Linux runs. */
-import { refuse, warn, type Finding } from "../finding.ts";
+/** The Kubernetes versions that each Talos Linux release supports. */
+import { defineRule, type Finding } from "../finding.ts";
 import { type Range, inRange } from "./skew.ts";
 import { formatMinor, type Version } from "./versions.ts";
 
 const SOURCE = "support matrix of Talos Linux (docs.siderolabs.com, releases 1.0 to 1.13)";
 const LAST_KNOWN = 13;
 
+const TALOS_KUBERNETES = defineRule({
+  code: "TALOS-KUBERNETES",
+  severity: "refuse",
+  rule: `the Talos release must support the target version: ${SOURCE}`,
+  repair: "upgrade Talos first, one minor at a time, to a release that supports both versions",
+});
+
+const TALOS_UNTOLD = defineRule({
+  code: "TALOS-UNTOLD",
+  severity: "warn",
+  rule: `the target version can be checked only for releases in the ${SOURCE}`,
+  repair: "look up the target version in the support matrix of that release",
+});
+
 /**
- * Each release supports the newest minor of its time, 1.23 at Talos 1.0, and those before it: three in all, six from 1.6 on. Null: a
- * release that nobody here has heard of.
+ * Each release supports the newest minor of its time (1.23 for Talos 1.0) and the preceding ones: three in all, or six since
+ * Talos 1.6. Returns null for an unknown release.
  */
 export function kubernetesOf({ major, minor }: Pick<Version, "major" | "minor">): Range | null {
   if (major !== 1 || minor > LAST_KNOWN) return null;
@@ -19,25 +33,11 @@ export function kubernetesOf({ major, minor }: Pick<Version, "major" | "minor">)
 export function talosFindings(talos: Version, target: Version): Finding[] {
   const subject = `Talos ${talos.text}`;
   const supported = kubernetesOf(talos);
-  if (supported === null) {
+  if (supported === null)
     return [
-      warn(
-        "TALOS-UNTOLD",
-        subject,
-        "is a release whose range of Kubernetes versions is not known here",
-        SOURCE,
-        `look ${formatMinor(target)} up in the support matrix of that release`,
-      ),
+      TALOS_UNTOLD(subject, `is an unknown release, which may not support Kubernetes ${formatMinor(target)}`),
     ];
-  }
   if (inRange(target, supported)) return [];
-  return [
-    refuse(
-      "TALOS-KUBERNETES",
-      subject,
-      `runs Kubernetes ${formatMinor(supported.min)} to ${formatMinor(supported.max)}, not ${formatMinor(target)}`,
-      SOURCE,
-      "upgrade Talos first, one minor at a time, to a release that runs both versions",
-    ),
-  ];
+  const range = `${formatMinor(supported.min)} to ${formatMinor(supported.max)}`;
+  return [TALOS_KUBERNETES(subject, `supports Kubernetes ${range}, not ${formatMinor(target)}`)];
 }

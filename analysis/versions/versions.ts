@@ -1,7 +1,7 @@
 /**
  * Kubernetes versions as API servers, kubelets and people write them.
  *
- * Strict semver reads `v1.29.0-eks-036c24b` as older than 1.29.0. Vendors put their build mark there, so only
+ * Strict semver reads `v1.29.0-eks-036c24b` as older than 1.29.0. Vendors put their build suffix there, so only
  * `alpha`, `beta` and `rc` make a version a pre-release here (helm/helm#10375, aws/eks-distro#512).
  */
 
@@ -20,13 +20,13 @@ export interface PreRelease {
 }
 
 export interface Version extends Minor {
-  /** Null where only a release line was written (`1.34`, `1.21+`). Compares as 0. */
+  /** Null if only a release line was written (`1.34`, `1.21+`). Compares as 0. */
   readonly patch: number | null;
-  /** Null for a release, whatever mark a vendor added. */
+  /** Null for a release, with or without a vendor suffix. */
   readonly preRelease: PreRelease | null;
-  /** What a vendor or a build added, with its sign: `-eks-8df270`, `+k3s1`, `-gke.1589018`, `+6143dea`; else empty. */
+  /** The vendor or build suffix with its sign, such as `-eks-8df270`, `+k3s1`, `-gke.1589018` or `+6143dea`. May be empty. */
   readonly vendor: string;
-  /** As it was written. */
+  /** The original text. */
   readonly text: string;
 }
 
@@ -43,24 +43,23 @@ export class VersionError extends Error {
 export type VersionResult =
   { readonly ok: true; readonly version: Version } | { readonly ok: false; readonly error: VersionError };
 
-// "1.21+" is how managed services report a line whose patch level is their own.
+// Managed services report "1.21+" for a release line that they patch themselves.
 const NUMBER = "(0|[1-9][0-9]{0,8})";
 const CORE = new RegExp(`^v?${NUMBER}\\.${NUMBER}(?:\\.${NUMBER}|\\+(?=$))?([-+].*)?$`);
 const PRE = /^-(alpha|beta|rc)[.-]?([0-9]+(?:\.[0-9]+)*)?(?=$|[-+.])/;
 const VENDOR = /^(?:[-+][0-9A-Za-z]+(?:[-+.~_][0-9A-Za-z]+)*)?$/;
 
-/** The form that does not throw. Surrounding blanks are an error: trim what came from a command's output. */
+/** Parses without throwing. Surrounding whitespace is an error, so trim a command's output first. */
 export function readVersion(text: string): VersionResult {
   const bad = (why: string): VersionResult => ({ ok: false, error: new VersionError(text, why) });
   const core = CORE.exec(text);
   if (core === null) return bad(howToWrite(text));
   const [, major = "", minor = "", patch, suffix = ""] = core;
   if (patch === undefined && suffix !== "")
-    return bad("a mark needs a patch number before it, as in v1.34.4-rc.1");
+    return bad("a suffix needs a patch number before it, as in v1.34.4-rc.1");
   const pre = PRE.exec(suffix);
   const vendor = pre === null ? suffix : suffix.slice(pre[0].length);
-  if (!VENDOR.test(vendor))
-    return bad(`its suffix ${JSON.stringify(suffix)} has letters that no version has`);
+  if (!VENDOR.test(vendor)) return bad(`its suffix ${JSON.stringify(suffix)} has invalid characters`);
   return {
     ok: true,
     version: {
@@ -77,7 +76,7 @@ export function readVersion(text: string): VersionResult {
   };
 }
 
-/** @throws VersionError when the text is no version. */
+/** @throws VersionError if the text is not a version */
 export function parseVersion(text: string): Version {
   const result = readVersion(text);
   if (!result.ok) throw result.error;
@@ -94,20 +93,20 @@ export function parseMinorField(text: string): number {
 const toVersion = (version: Version | string): Version =>
   typeof version === "string" ? parseVersion(version) : version;
 
-/** Release line of a version; a line stays itself. @throws VersionError on a text that is no version. */
+/** The release line of a version. @throws VersionError */
 export function minorOf(version: Minor | string): Minor {
   const { major, minor } = typeof version === "string" ? parseVersion(version) : version;
   return { major, minor };
 }
 
-/** Negative, 0 or positive, as `Array.sort` wants it. */
+/** A comparator for `Array.sort`. */
 export function compareMinors(a: Minor, b: Minor): number {
   return a.major - b.major || a.minor - b.minor;
 }
 
 /**
- * Order of releases: numbers, then alpha < beta < rc < release. A vendor's mark does not count (it says who built the
- * version, not which one it is), and a missing patch counts as 0. @throws VersionError
+ * Compares the numbers, then alpha < beta < rc < release. A vendor suffix is ignored, because it identifies only the build.
+ * A missing patch counts as 0. @throws VersionError
  */
 export function compareVersions(left: Version | string, right: Version | string): number {
   const a = toVersion(left);
@@ -122,7 +121,7 @@ export function atLeast(version: Version | string, wanted: Version | string): bo
   return compareVersions(version, wanted) >= 0;
 }
 
-/** True also where only the vendor's build is a pre-release (`v1.29.4+k3s1-rc1`): not for a live cluster either. */
+/** Also true if only the vendor's build is a pre-release (`v1.29.4+k3s1-rc1`), which is equally unfit for a live cluster. */
 export function isPreRelease(version: Version | string): boolean {
   const read = toVersion(version);
   return read.preRelease !== null || /(?:^|[-+.])(?:alpha|beta|rc)[0-9]*(?:$|[-+.])/.test(read.vendor);
@@ -133,7 +132,7 @@ export function formatMinor({ major, minor }: Minor): string {
   return `${major}.${minor}`;
 }
 
-/** `v1.34.4`, with pre-release and vendor marks; `v1.34` where no patch is known. Reads back as an equal version. */
+/** `v1.34.4` with any suffixes, or `v1.34` if the patch is unknown. The result parses to an equal version. */
 export function formatVersion(version: Version): string {
   const { patch, preRelease, vendor } = version;
   const pre = preRelease === null ? "" : `-${preRelease.stage}.${preRelease.numbers.join(".")}`;
@@ -146,20 +145,20 @@ export function shiftMinor({ major, minor }: Minor, steps: number): Minor {
 }
 
 /**
- * A version that was meant, when `target` is no step one can take from `current` but differs from such a step by a lost,
- * doubled or swapped digit: `1.3.1` at 1.29.5 was 1.30.1 (siderolabs/talos#8849). Null when it looks deliberate.
+ * Suggests the intended version if `target` cannot follow `current`, but differs from a valid target by a lost, doubled or
+ * swapped digit: `1.3.1` at 1.29.5 meant 1.30.1 (siderolabs/talos#8849). Null if the target looks deliberate.
  */
 export function meantVersion(target: Version, current: Version): string | null {
   const written = formatMinor(target);
   const next = shiftMinor(current, 1);
   const present = minorOf(current);
-  // The likeliest slips are a lost zero, since YAML does it by itself, and one of two equal digits: 1.3.3 for 1.33.3.
+  // The likeliest typos are a trailing zero that YAML dropped, and a lost repeated digit: 1.3.3 for 1.33.3.
   const lost = [`${written}0`, ...(target.patch === null ? [] : [`${written}${written.slice(-1)}`])];
   const steps = lost.includes(formatMinor(present)) ? [present, next] : [next, present];
   if (steps.some((step) => formatMinor(step) === written)) return null;
   for (const step of steps) {
     const right = formatMinor(step);
-    // A digit replaced by another (1.31 for 1.30) is a decision, not a slip.
+    // A different digit (1.31 for 1.30) is taken as deliberate.
     const sameLength = right.length === written.length;
     const swapped = sameLength && sorted(right) === sorted(written);
     if (editDistance(right, written) !== 1 || (sameLength && !swapped)) continue;
@@ -175,8 +174,8 @@ export type ConfigVersion =
   | { readonly ok: false; readonly message: string; readonly repair: string };
 
 /**
- * A version out of a config file, of any type. YAML reads an unquoted `1.30` as the number 1.3, so every number is
- * refused, also one that happens to survive. With `needsPatch` a bare release line is refused too.
+ * Parses a config value of any type. YAML reads an unquoted `1.30` as the number 1.3, so every number is refused, even
+ * one that happens to be intact. With `needsPatch`, a bare release line is refused too.
  */
 export function versionFromConfig(
   value: unknown,
@@ -194,7 +193,7 @@ export function versionFromConfig(
   }
   if (typeof value !== "string") {
     const kind = value === null ? "null" : Array.isArray(value) ? "a list" : typeof value;
-    return bad(`a version is a text, and this is ${kind}`, 'write it in quotes, e.g. "1.34.4"');
+    return bad(`a version must be a string, but this is ${kind}`, 'write it in quotes, e.g. "1.34.4"');
   }
   const read = readVersion(value);
   if (!read.ok) return bad(read.error.message, 'write it in quotes and in full, e.g. "1.34.4"');
@@ -227,10 +226,11 @@ const stageOf = (text: string): PreRelease["stage"] => STAGES.find((stage) => st
 const sorted = (text: string): string => Array.from(text).sort().join("");
 
 function howToWrite(text: string): string {
-  if (text.trim() !== text) return "it has blanks around it";
+  if (text.trim() !== text) return "it has whitespace around it";
   if (/^v?[0-9]+([,_-][0-9]+)+$/.test(text))
-    return `its parts are joined by dots: ${text.replace(/[,_-]/g, ".")}`;
+    return `its parts must be joined by dots: ${text.replace(/[,_-]/g, ".")}`;
   if (/^v?[0-9]+$/.test(text)) return "it needs a minor, as in 1.34";
-  if (/^v?[0-9.]+$/.test(text) && /(^|\.)v?0[0-9]/.test(text)) return "its numbers have no leading zeros";
-  return "it is written as v1.34.4, 1.34.4 or 1.34";
+  if (/^v?[0-9.]+$/.test(text) && /(^|\.)v?0[0-9]/.test(text))
+    return "its numbers must have no leading zeros";
+  return "expected a form such as v1.34.4, 1.34.4 or 1.34";
 }

@@ -1,7 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
-  type Member,
   type QuorumStep,
   after,
   quorum,
@@ -9,6 +8,7 @@ import {
   tolerance,
   votersOf,
 } from "../../analysis/etcd/quorum.ts";
+import type { Member } from "../../analysis/etcd/facts.ts";
 
 const voter = (name: string, more: Partial<Member> = {}): Member => ({
   name,

@@ -66,8 +66,8 @@ describe("API versions that an upgrade takes away", () => {
       object("policy/v1beta1", "PodDisruptionBudget"),
     ]);
     expect(found?.subject).toBe("PodDisruptionBudget shop/web");
-    expect(found?.message).toContain("policy/v1beta1, which is not served from 1.25 on");
-    expect(found?.repair).toContain("write it as policy/v1");
+    expect(found?.message).toContain("policy/v1beta1, which is removed in 1.25");
+    expect(found?.repair).toContain("--output-version policy/v1,");
   });
 
   /** By the guide: gone in this minor of 1, and the successor is served since that one. */
@@ -100,7 +100,7 @@ describe("API versions that an upgrade takes away", () => {
     const written = successor.includes("/") ? successor : `${old.split("/")[0] ?? ""}/${successor}`;
     const found = removedApiFindings({ from: `v1.${gone - 1}.0`, to: `v1.${gone}.0` }, [object(old, kind)]);
     expect(found.map(({ repair }) => repair)).toEqual([
-      expect.stringContaining(`write it as ${written} before the upgrade`),
+      expect.stringContaining(`before the upgrade with kubectl convert --output-version ${written},`),
     ]);
   });
 });

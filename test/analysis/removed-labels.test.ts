@@ -164,7 +164,7 @@ describe("VER-06 a label that the upgrade takes away", () => {
 
   test("the finding names the place and the label to select by", () => {
     const [found] = removedLabelFindings(upgrade, [template({ nodeSelector: { [MASTER]: "" } })]);
-    expect(found?.message).toContain("spec.template.spec.nodeSelector goes by the node label");
+    expect(found?.message).toContain("spec.template.spec.nodeSelector selects by the node label");
     expect(found?.repair).toContain(SUCCESSOR);
   });
 });

@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { type SnapshotFacts, type SnapshotQuestion, checkSnapshot } from "../../analysis/etcd/snapshot.ts";
+import type { SnapshotFacts } from "../../analysis/etcd/facts.ts";
+import { type SnapshotQuestion, checkSnapshot } from "../../analysis/etcd/snapshot.ts";
 
 const good: SnapshotFacts = {
   path: "/backup/snapshot.db",

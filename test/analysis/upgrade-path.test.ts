@@ -138,7 +138,7 @@ describe("TAL-04 talosctl and slips in the target", () => {
       talosNodes: ["v1.3.5", "v1.3.7"],
     });
     expect(found.map(({ subject, message }) => `${subject}: ${message}`)).toEqual([
-      "talosctl: talosctl is older than the nodes: v1.2.6 against Talos v1.3.7",
+      "talosctl: talosctl is older than the nodes: v1.2.6, but they run Talos v1.3.7",
     ]);
   });
 

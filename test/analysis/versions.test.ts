@@ -38,24 +38,24 @@ describe("reading a version", () => {
   });
 
   test.each([
-    ["", "written as"],
+    ["", "expected a form"],
     ["1", "needs a minor"],
     ["v1", "needs a minor"],
-    ["1.30.l", "written as"],
+    ["1.30.l", "expected a form"],
     ["1,30,1", "joined by dots: 1.30.1"],
     ["1.030.1", "leading zeros"],
-    [" 1.30.1", "blanks"],
-    ["v1.34.4\n", "blanks"],
-    ["v.1.30.1", "written as"],
-    ["V1.30.1", "written as"],
+    [" 1.30.1", "whitespace"],
+    ["v1.34.4\n", "whitespace"],
+    ["v.1.30.1", "expected a form"],
+    ["V1.30.1", "expected a form"],
     ["1.30-rc.1", "patch number"],
     ["1.30+.1", "patch number"],
-    ["1.30.1.2", "written as"],
-    ["1.30.1-", "letters"],
-    ["1.30.1-eks_ä", "letters"],
-    ["1.30.99999999999999999999", "written as"],
-    ["latest", "written as"],
-    ["-1.30.1", "written as"],
+    ["1.30.1.2", "expected a form"],
+    ["1.30.1-", "invalid characters"],
+    ["1.30.1-eks_ä", "invalid characters"],
+    ["1.30.99999999999999999999", "expected a form"],
+    ["latest", "expected a form"],
+    ["-1.30.1", "expected a form"],
   ])("refuses %j and says why", (text, why) => {
     const read = readVersion(text);
     expect(read.ok).toBe(false);

@@ -190,7 +190,8 @@ describe("the registry", () => {
   it("asks for all that a condition looks at: without any of it nothing is decided", () => {
     for (const one of cases.filter(({ finds }) => finds.length === 0)) {
       const needs = [...needsOf([one.demand])];
-      for (const need of needs) {
+      // `kubeadm` is the only optional need.
+      for (const need of needs.filter((name) => name !== "kubeadm")) {
         const { [need]: _left, ...rest } = one.world;
         expect(judge(rest, one.demand), `${one.says}, without ${need}`).toMatchObject([
           { code: "NOT-DECIDED" },

@@ -2,7 +2,7 @@
 import type { EbsVolumeFacts } from "../../analysis/aws.ts";
 import type { Demand } from "../../analysis/conditions/index.ts";
 import type { EtcdMemberFacts, World } from "../../analysis/world.ts";
-import type { Member } from "../../analysis/etcd/quorum.ts";
+import type { Member } from "../../analysis/etcd/facts.ts";
 import { volumeFacts } from "../../cluster/aws/facts.ts";
 import { pod } from "../analysis/facts.ts";
 import { account, instance, worker } from "../analysis/vpc/aws.ts";
@@ -285,7 +285,7 @@ export const memberCases: readonly Case[] = [
     demand: volume,
     world: ebs(attached("i-b-old")),
     finds: ["refuse MEMBER-VOLUME"],
-    names: "no instance of group cp-a",
+    names: "not an instance of group cp-a",
   },
   {
     says: "member-volume: it would go with its instance",

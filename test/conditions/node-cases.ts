@@ -210,7 +210,7 @@ export const nodeCases: readonly Case[] = [
     },
     world: world({ nodes: [node("b", { uid: "another" })] }),
     finds: ["refuse BOUND-NODE", "refuse BOUND-NODE"],
-    names: "gone",
+    names: "deleted",
   },
   {
     says: "nodes-as-reviewed: one joined that needs the upgrade",

@@ -1,6 +1,6 @@
 /** Conditions on Talos machines, their endpoint, their tokens. */
 import type { World } from "../../analysis/world.ts";
-import type { Member } from "../../analysis/etcd/quorum.ts";
+import type { Member } from "../../analysis/etcd/facts.ts";
 import type {
   LoadFacts,
   MachineConfigFacts,

@@ -271,7 +271,7 @@ export const awsCases: readonly Case[] = [
       aws: { ...inService, groups: [group("general-new", ["i-1", "i-2", "i-3", "i-4"])] },
     },
     finds: ["hold GROUP-NODE", "hold GROUP-NODE", "hold GROUP-NODE", "hold GROUP-NODE"],
-    names: "i-1 is no node",
+    names: "i-1 is not a node",
   },
   {
     says: "group-nodes-ready: a group of size 0 proves nothing",

@@ -81,7 +81,7 @@ export const securityGroupCases: readonly Case[] = [
       [card({ instanceId: "i-1" }), card({ id: "eni-2", description: "EFS mount target" })],
     ),
     finds: ["hold GROUP-IN-USE", "hold GROUP-IN-USE"],
-    names: "eni-1 has it: i-1",
+    names: "eni-1 uses it: i-1",
   },
   {
     says: "security-group-free: told by its id, whatever its name is",

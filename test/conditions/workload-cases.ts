@@ -80,7 +80,7 @@ export const workloadCases: readonly Case[] = [
     },
     world: world({ workloads: [web.workload] }),
     finds: ["hold WORKLOAD-NOT-READY"],
-    names: "not there",
+    names: "does not exist",
   },
   {
     says: "workloads-ready: all; what has no number of pods, or an owner, does not count",
@@ -152,7 +152,7 @@ export const workloadCases: readonly Case[] = [
     demand: { condition: "budgets-healthy", with: {} },
     world: world({ budgets: [{ ...webBudget, status: status(3, 1, 2) }] }),
     finds: ["hold PDB-BROKEN"],
-    names: "1 healthy pods, 2 wanted",
+    names: "1 healthy pods, but requires 2",
   },
   // drains
   {

@@ -1,22 +1,64 @@
-/** Conditions on names: what the zone says, and what resolvers answer. */
+/** The condition on DNS names: the zone's records, and the resolvers' answers. */
 import { z } from "zod";
 import type { AwsFacts, DnsAnswer, RecordFacts } from "../../aws.ts";
-import type { Finding } from "../../finding.ts";
+import { defineRule, type Finding } from "../../finding.ts";
+import { plainName } from "../../support/hosts.ts";
 import {
   answerLeadsTo,
   DnsTarget,
   leadOf,
   missingText,
-  plainName,
   recordLeadsTo,
   recordsOf,
   type Lead,
 } from "../../vpc/dns-target.ts";
-import { condition, NOT_DECIDED } from "../condition.ts";
+import { condition } from "../condition.ts";
+
+export const BALANCER_ABSENT = defineRule({
+  code: "BALANCER-ABSENT",
+  severity: "hold",
+  rule: "a load balancer or other DNS target must exist before a name points to it",
+  repair: "run pulumi up at the stage that creates it, and compare its name with the config",
+});
+
+const RECORD_ABSENT = defineRule({
+  code: "RECORD-ABSENT",
+  severity: "hold",
+  rule: "the hosted zone must have a record for each name",
+  repair: "compare the zone's records with the names in the config",
+});
+
+const RECORD_ELSEWHERE = defineRule({
+  code: "RECORD-ELSEWHERE",
+  severity: "hold",
+  rule: "each name's record must point to the stage's target",
+  repair: "wait for the change to take effect. If this persists, compare the record with its expected target",
+});
+
+const DNS_UNASKED = defineRule({
+  code: "DNS-UNASKED",
+  severity: "hold",
+  rule: "each DNS name must be checked with at least one resolver",
+  repair: "check the resolvers in the config",
+});
+
+const DNS_STALE = defineRule({
+  code: "DNS-STALE",
+  severity: "hold",
+  rule: "every resolver must return the stage's target, because clients follow their own resolver's cache",
+  repair: "wait until the old TTL has passed. If this persists, compare the record with its expected target",
+});
+
+const DNS_NO_ANSWER = defineRule({
+  code: "DNS-NO-ANSWER",
+  severity: "hold",
+  rule: "every resolver must resolve the name",
+  repair: DNS_STALE.repair,
+});
 
 /**
- * These names lead to this target: in the zone itself, and in every answer of every resolver asked. `orTo`: or to this one,
- * for a gate in front of the switch from the one to the other, which may have been cut short half-way.
+ * These names point to the target, in the zone and at every resolver. The gate before a switch also accepts `orTo`, because an
+ * earlier run may have been interrupted halfway.
  */
 export const recordsPointTo = condition(
   z.strictObject({
@@ -26,73 +68,53 @@ export const recordsPointTo = condition(
     orTo: DnsTarget.optional(),
   }),
   ({ aws, dns }, { zoneId, names, target, orTo }) => {
-    if (aws === undefined || dns === undefined) return NOT_DECIDED;
     const wanted = [target, ...(orTo === undefined ? [] : [orTo])];
     const absent = wanted.filter((one) => leadOf(one, aws) === null);
-    if (absent.length > 0) {
-      return absent.map((one) =>
-        finding("BALANCER-ABSENT", missingText(one), "is not there", "it stands before any name leads to it"),
-      );
-    }
-    const leads = wanted.flatMap((one) => leadOf(one, aws) ?? []);
+    if (absent.length > 0) return absent.map((one) => BALANCER_ABSENT(missingText(one), "does not exist"));
+    const targets = wanted.flatMap((one) => leadOf(one, aws) ?? []);
     return names.flatMap((name) => [
-      ...recordFindings(aws, zoneId, name, leads),
-      ...answerFindings(dns, name, leads),
+      ...recordFindings(aws, zoneId, name, targets),
+      ...answerFindings(dns, name, targets),
     ]);
   },
   ["aws", "dns"],
 );
 
-function recordFindings(aws: AwsFacts, zoneId: string, name: string, leads: readonly Lead[]): Finding[] {
-  const rule = leads
-    .map(({ type, values }) => `${type === "A" ? "an A" : "a CNAME"} record on ${values.join(", ")}`)
-    .join(", or ");
+function recordFindings(aws: AwsFacts, zoneId: string, name: string, targets: readonly Lead[]): Finding[] {
+  const expected = targets.map(({ type, values }) => `${type} ${values.join(", ")}`).join(", or ");
   const found = recordsOf(aws.records, zoneId, name);
   if (found.length === 0)
-    return [finding("RECORD-ABSENT", `record ${name}`, `zone ${zoneId} has none`, rule)];
+    return [RECORD_ABSENT(`record ${name}`, `is not in zone ${zoneId}; expected ${expected}`)];
   return found
-    .filter((record) => !leads.some((lead) => pointsTo(aws, record, lead)))
+    .filter((record) => !targets.some((target) => pointsTo(aws, record, target)))
     .map(({ type, values }) =>
-      finding("RECORD-ELSEWHERE", `record ${name}`, `is ${type} ${values.join(", ")}`, rule),
+      RECORD_ELSEWHERE(`record ${name}`, `is ${type} ${values.join(", ")}; expected ${expected}`),
     );
 }
 
-/** A name points to machines by its own A record, or by a CNAME on a name of the same zone that has one. */
-function pointsTo({ records }: AwsFacts, record: RecordFacts, lead: Lead): boolean {
-  if (record.type !== "CNAME" || lead.type !== "A") return recordLeadsTo(record, lead);
+/** A name points to machines through its own A record, or through a CNAME to an A record in the same zone. */
+function pointsTo({ records }: AwsFacts, record: RecordFacts, target: Lead): boolean {
+  if (record.type !== "CNAME" || target.type !== "A") return recordLeadsTo(record, target);
   const next = record.values.flatMap((name) => recordsOf(records, record.zoneId, name));
-  return next.length > 0 && next.every((one) => recordLeadsTo(one, lead));
+  return next.length > 0 && next.every((one) => recordLeadsTo(one, target));
 }
 
-function answerFindings(dns: readonly DnsAnswer[], name: string, leads: readonly Lead[]): Finding[] {
+function answerFindings(dns: readonly DnsAnswer[], name: string, targets: readonly Lead[]): Finding[] {
   const answers = dns.filter((answer) => isFor(answer.name, name));
-  const wanted = leads.map(({ values }) => values.join(", ")).join(" or ");
-  const rule = `every resolver answers with ${wanted}: a client goes where its own resolver's cache leads it`;
-  if (answers.length === 0)
-    return [finding("DNS-UNASKED", `name ${name}`, "no resolver was asked for it", rule)];
+  const expected = `expected ${targets.map(({ values }) => values.join(", ")).join(" or ")}`;
+  if (answers.length === 0) return [DNS_UNASKED(`name ${name}`, `no resolver was asked for it; ${expected}`)];
   return answers.flatMap((answer) => {
     const subject = `name ${answer.name} at ${answer.resolver}`;
-    if (answer.error !== null) return [finding("DNS-NO-ANSWER", subject, answer.error, rule)];
-    if (leads.some((lead) => answerLeadsTo(answer, lead))) return [];
+    if (answer.error !== null) return [DNS_NO_ANSWER(subject, `${answer.error}; ${expected}`)];
+    if (targets.some((target) => answerLeadsTo(answer, target))) return [];
     const ttl = Math.max(0, ...answer.chain.map(({ ttlSeconds }) => ttlSeconds));
     const seen = answer.chain.map(({ type, value }) => `${type} ${value}`).join(", ");
-    return [
-      finding("DNS-STALE", subject, `answers ${seen === "" ? "nothing" : seen}, for ${ttl} s more`, rule),
-    ];
+    return [DNS_STALE(subject, `answers ${seen === "" ? "nothing" : seen}, for ${ttl} s more; ${expected}`)];
   });
 }
 
-/** A wildcard is asked for by some name under it. */
+/** A wildcard record is queried through any name under it. */
 function isFor(asked: string, name: string): boolean {
   const [one, other] = [plainName(asked), plainName(name)];
   return one === other || (other.startsWith("*.") && one.endsWith(other.slice(1)));
 }
-
-const finding = (code: string, subject: string, message: string, rule: string): Finding => ({
-  code,
-  severity: "hold",
-  subject,
-  message,
-  rule,
-  repair: "wait until the old TTL has passed; if it stays, compare the record with what it should lead to",
-});

@@ -1,7 +1,14 @@
 /** The condition on target groups of other load balancers. New pools never join them, so a drain would empty them. */
 import { z } from "zod";
-import { refuse, warn } from "../../finding.ts";
-import { condition, NOT_DECIDED } from "../condition.ts";
+import { defineRule } from "../../finding.ts";
+import { condition } from "../condition.ts";
+
+const GROUP_FOREIGN_TARGETS = defineRule({
+  code: "GROUP-FOREIGN-TARGETS",
+  severity: "refuse",
+  rule: "a drained Auto Scaling group must not serve another load balancer, because its instances are terminated and the new pools do not join that target group",
+  repair: "move that load balancer's traffic to the new workers, then detach the target group",
+});
 
 /** Every target group of these groups belongs to the stack, or is also attached to a group that stays. */
 export const foreignTargetsNone = condition(
@@ -13,7 +20,6 @@ export const foreignTargetsNone = condition(
     neededAt: z.string().optional(),
   }),
   ({ aws }, { groups, own, neededAt }) => {
-    if (aws === undefined) return NOT_DECIDED;
     const safe = new Set([
       ...aws.targetGroups.filter(({ name }) => own.includes(name)).map(({ arn }) => arn),
       ...aws.groups.filter(({ name }) => !groups.includes(name)).flatMap((one) => one.targetGroupArns),
@@ -28,12 +34,13 @@ export const foreignTargetsNone = condition(
         targetGroupArns
           .filter(isForeign)
           .map((arn) =>
-            (neededAt === undefined ? refuse : warn)(
-              "GROUP-FOREIGN-TARGETS",
+            GROUP_FOREIGN_TARGETS(
               `Auto Scaling group ${name}`,
               `is attached to target group ${arn}, which is not part of this stack`,
-              `${stage} terminates the group's instances, and the new pools do not join that target group`,
-              `before ${stage}, move that load balancer's traffic to the new workers. Then run: aws autoscaling detach-load-balancer-target-groups --auto-scaling-group-name '${name}' --target-group-arns ${arn}`,
+              {
+                severity: neededAt === undefined ? "refuse" : "warn",
+                repair: `before ${stage}, move that load balancer's traffic to the new workers. Then run: aws autoscaling detach-load-balancer-target-groups --auto-scaling-group-name '${name}' --target-group-arns ${arn}`,
+              },
             ),
           ),
       );

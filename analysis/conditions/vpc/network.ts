@@ -1,53 +1,62 @@
-/** Conditions on the VPCs and on the way between them. */
+/** Conditions on the VPCs and their peering. */
 import { z } from "zod";
 import type { AwsFacts, PeeringFacts, RouteTableFacts, VpcFacts } from "../../aws.ts";
-import type { Finding } from "../../finding.ts";
+import { defineRule, type Finding } from "../../finding.ts";
+import { PEERING_INACTIVE } from "../../planned/peerings.ts";
 import { contains, parseRange } from "../../vpc/ranges.ts";
 import { vpcsNamed } from "../../vpc/select.ts";
 import { someOf, vpcFindings } from "./selection.ts";
-import { condition, NOT_DECIDED } from "../condition.ts";
+import { condition } from "../condition.ts";
 
-/** The VPC is there and available, with a subnet in each of these zones. */
+const VPC_PENDING = defineRule({
+  code: "VPC-PENDING",
+  severity: "hold",
+  rule: "a VPC must be available before resources are created in it",
+  repair: "run pulumi up at the stage that creates the VPC, after pulumi refresh if it was changed by hand",
+});
+
+const VPC_SUBNET = defineRule({
+  code: "VPC-SUBNET",
+  severity: "hold",
+  rule: "a VPC must have a subnet in each zone of the config",
+  repair: VPC_PENDING.repair,
+});
+
+/** The VPC is available, and has a subnet in each of these zones. */
 export const vpcAvailable = condition(
   z.strictObject({ vpc: z.string(), zones: z.array(z.string()) }),
   ({ aws }, { vpc: name, zones }) => {
-    if (aws === undefined) return NOT_DECIDED;
     const found = vpcsNamed(aws, name);
     const [vpc] = found;
     if (vpc === undefined || found.length > 1) return vpcFindings(found.length, name);
-    const hold = (code: string, message: string, rule: string): Finding => ({
-      code,
-      severity: "hold",
-      subject: `VPC ${name}`,
-      message,
-      rule,
-      repair: "pulumi up at the stage that makes it; pulumi refresh if it was changed by hand",
-    });
-    const there = new Set(aws.subnets.filter(({ vpcId }) => vpcId === vpc.id).map(({ zone }) => zone));
-    const lacking = zones.filter((zone) => !there.has(zone));
+    const covered = new Set(aws.subnets.filter(({ vpcId }) => vpcId === vpc.id).map(({ zone }) => zone));
+    const missing = zones.filter((zone) => !covered.has(zone));
     return [
-      ...(vpc.available
-        ? []
-        : [hold("VPC-PENDING", "is not available yet", "nothing is put into a VPC before it is")]),
-      ...(lacking.length === 0
-        ? []
-        : [
-            hold(
-              "VPC-SUBNET",
-              `has no subnet in ${lacking.join(", ")}`,
-              "a subnet in each zone of the config",
-            ),
-          ]),
+      ...(vpc.available ? [] : [VPC_PENDING(`VPC ${name}`, "is not available yet")]),
+      ...(missing.length === 0 ? [] : [VPC_SUBNET(`VPC ${name}`, `has no subnet in ${missing.join(", ")}`)]),
     ];
   },
   ["aws"],
 );
 
-/** Peered: accepted, names resolved both ways, and every range of the other side routed over it in every table in use. */
+const PEERING_DNS = defineRule({
+  code: "PEERING-DNS",
+  severity: "hold",
+  rule: "both sides of the peering need AllowDnsResolutionFromRemoteVpc, so that names resolve to private addresses",
+  repair: "run pulumi up. Both VPCs need DNS support and DNS hostnames",
+});
+
+const PEERING_ROUTE = defineRule({
+  code: "PEERING-ROUTE",
+  severity: "hold",
+  rule: "every route table with subnets must route all CIDRs of the other VPC over the peering, including secondary ones",
+  repair: "run pulumi up, and look for a more specific route that overrides the peering's route",
+});
+
+/** The peering is active, with DNS resolution and routes in both directions (VPC peering guide). */
 export const peeringActive = condition(
   z.strictObject({ between: z.tuple([z.string(), z.string()]) }),
   ({ aws }, { between }) => {
-    if (aws === undefined) return NOT_DECIDED;
     const [firstName, secondName] = between;
     const sides = between.map((name) => vpcsNamed(aws, name));
     const [[first] = [], [second] = []] = sides;
@@ -58,16 +67,7 @@ export const peeringActive = condition(
     const peering = candidates.find(({ status }) => status === "active");
     if (peering === undefined) {
       const seen = candidates.map(({ id, status }) => `${id} is ${status}`);
-      return [
-        {
-          code: "PEERING-INACTIVE",
-          severity: "hold",
-          subject,
-          message: seen.length === 0 ? "is not there" : seen.join(", "),
-          rule: "group references, DNS options and routes need a peering that has been accepted (VPC peering guide)",
-          repair: "the accepter's side has to accept it: pulumi up, or aws ec2 accept-vpc-peering-connection",
-        },
-      ];
+      return [PEERING_INACTIVE(subject, seen.length === 0 ? "does not exist" : seen.join(", "))];
     }
     return [...dnsFindings(peering, subject), ...routeFindings(aws, peering, first, second)];
   },
@@ -79,44 +79,31 @@ const joins = ({ requesterVpcId, accepterVpcId }: PeeringFacts, one: VpcFacts, o
   (requesterVpcId === other.id && accepterVpcId === one.id);
 
 function dnsFindings(peering: PeeringFacts, subject: string): Finding[] {
-  const deaf = [
+  const sides = [
     ...(peering.requesterResolvesDns ? [] : ["requester"]),
     ...(peering.accepterResolvesDns ? [] : ["accepter"]),
   ];
-  return deaf.map((side) => ({
-    code: "PEERING-DNS",
-    severity: "hold",
-    subject,
-    message: `${peering.id} does not resolve DNS names for its ${side}`,
-    rule: "AllowDnsResolutionFromRemoteVpc on both sides, so that names lead to private addresses",
-    repair: "pulumi up; both VPCs need DNS support and DNS hostnames",
-  }));
+  return sides.map((side) =>
+    PEERING_DNS(subject, `${peering.id} does not resolve DNS names for its ${side}`),
+  );
 }
 
 function routeFindings(aws: AwsFacts, peering: PeeringFacts, one: VpcFacts, other: VpcFacts): Finding[] {
-  const ways = [
+  const directions = [
     [one, other],
     [other, one],
   ] as const;
-  return ways.flatMap(([from, to]) =>
+  return directions.flatMap(([from, to]) =>
     tablesInUse(aws, from).flatMap((table) => {
-      const lacking = to.cidrs.filter((cidr) => !leadsTo(table, cidr, peering.id));
-      if (lacking.length === 0) return [];
-      return [
-        {
-          code: "PEERING-ROUTE",
-          severity: "hold" as const,
-          subject: `route table ${table.id} of VPC ${from.name ?? from.id}`,
-          message: `has no active route over ${peering.id} to all of ${someOf(lacking)}`,
-          rule: "every route table with subnets routes every range of the other VPC, secondary ones too, over the peering",
-          repair: "pulumi up; a narrower route to somewhere else goes before one over the peering",
-        },
-      ];
+      const missing = to.cidrs.filter((cidr) => !routesTo(table, cidr, peering.id));
+      if (missing.length === 0) return [];
+      const subject = `route table ${table.id} of VPC ${from.name ?? from.id}`;
+      return [PEERING_ROUTE(subject, `has no active route over ${peering.id} to all of ${someOf(missing)}`)];
     }),
   );
 }
 
-/** With subnets of its own; the main one too, where a subnet has no table of its own. */
+/** The route tables with associated subnets, and the main table if any subnet has no association. */
 function tablesInUse({ routeTables, subnets }: AwsFacts, vpc: VpcFacts): RouteTableFacts[] {
   const tables = routeTables.filter(({ vpcId }) => vpcId === vpc.id);
   const associated = new Set(tables.flatMap(({ subnetIds }) => subnetIds));
@@ -124,8 +111,8 @@ function tablesInUse({ routeTables, subnets }: AwsFacts, vpc: VpcFacts): RouteTa
   return tables.filter(({ main, subnetIds }) => subnetIds.length > 0 || (main && rest));
 }
 
-/** The narrowest route around the whole range leads there, and none within the range leads elsewhere. */
-function leadsTo({ routes }: RouteTableFacts, cidr: string, target: string): boolean {
+/** Whether the most specific route that covers the CIDR, and every route inside it, is active and goes to the target. */
+function routesTo({ routes }: RouteTableFacts, cidr: string, target: string): boolean {
   const range = parseRange(cidr);
   if (range === null) return false;
   const known = routes.flatMap((route) => {

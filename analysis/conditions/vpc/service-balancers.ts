@@ -5,10 +5,11 @@
  * ELB API reference, error InvalidTarget.
  */
 import { z } from "zod";
-import { warn, type Finding } from "../../finding.ts";
+import { defineRule } from "../../finding.ts";
 import type { ServiceFacts } from "../../inventory.ts";
 import { onWorkers, Selected } from "./selection.ts";
-import { condition, NOT_DECIDED } from "../condition.ts";
+import { required } from "../../unread.ts";
+import { condition } from "../condition.ts";
 
 type Labels = Readonly<Record<string, string>>;
 
@@ -24,47 +25,50 @@ function selects({ targetNodeLabels }: ServiceFacts, labels: Labels, planned: bo
   );
 }
 
+const SERVICE_BALANCER_STALLS = defineRule({
+  code: "SERVICE-BALANCER-STALLS",
+  severity: "warn",
+  rule: "the cloud controller registers all selected nodes and stops at the first error, and AWS rejects an instance of another VPC",
+  repair: `give the old workers a label that the new ones lack, and select it with the annotation ${ANNOTATION}`,
+});
+
 /** Warns of each Service that would select workers of the new pools, which are given by their labels. */
 export const serviceBalancersPinned = condition(
   z.strictObject({ pools: z.array(z.record(z.string(), z.string())) }),
-  ({ inventory: { services } }, { pools }) =>
-    services === undefined ? NOT_DECIDED : stalledBalancers(services, pools),
+  ({ inventory }, { pools }) =>
+    required(inventory.services)
+      .filter((service) => pools.some((labels) => selects(service, labels, true)))
+      .map(({ namespace, name }) =>
+        SERVICE_BALANCER_STALLS(
+          `Service ${namespace}/${name}`,
+          "its load balancer gets no more targets once the first new worker has joined",
+          {
+            repair: `give the old workers a label that the new ones lack, then: kubectl -n ${namespace} annotate service ${name} --overwrite ${ANNOTATION}=KEY=VALUE`,
+          },
+        ),
+      ),
 );
 
-const stalledBalancers = (services: readonly ServiceFacts[], pools: readonly Labels[]): Finding[] =>
-  services
-    .filter((service) => pools.some((labels) => selects(service, labels, true)))
-    .map(({ namespace, name }) =>
-      warn(
-        "SERVICE-BALANCER-STALLS",
-        `Service ${namespace}/${name}`,
-        "its load balancer gets no more targets once the first new worker has joined",
-        "the cloud controller registers all selected nodes and stops at the first error, and AWS rejects an instance of another VPC",
-        `give the old workers a label that the new ones lack, then: kubectl -n ${namespace} annotate service ${name} --overwrite ${ANNOTATION}=KEY=VALUE`,
-      ),
-    );
+const SERVICE_BALANCER_EMPTIES = defineRule({
+  code: "SERVICE-BALANCER-EMPTIES",
+  severity: "warn",
+  rule: "a load balancer's instance targets must be in its own VPC, and the plan moves only the ingress",
+  repair: "move its clients to the ingress or to a load balancer in the new VPC before the drain",
+});
 
 /** Warns of each Service that still selects workers to be drained. */
 export const serviceBalancersMoved = condition(
   Selected,
-  (world, place) =>
-    onWorkers(world, place, ({ workers }) => {
-      const { services } = world.inventory;
-      const labels = workers.map(({ node }) => node.labels);
-      return services === undefined ? NOT_DECIDED : strandedBalancers(services, labels);
-    }),
+  (world, selection) =>
+    onWorkers(world, selection, ({ workers }) =>
+      required(world.inventory.services)
+        .filter((service) => workers.some(({ node }) => selects(service, node.labels, false)))
+        .map(({ namespace, name }) =>
+          SERVICE_BALANCER_EMPTIES(
+            `Service ${namespace}/${name}`,
+            "selects old workers: if its load balancer is in the old VPC, the drain removes its last target",
+          ),
+        ),
+    ),
   ["aws"],
 );
-
-const strandedBalancers = (services: readonly ServiceFacts[], workers: readonly Labels[]): Finding[] =>
-  services
-    .filter((service) => workers.some((labels) => selects(service, labels, false)))
-    .map(({ namespace, name }) =>
-      warn(
-        "SERVICE-BALANCER-EMPTIES",
-        `Service ${namespace}/${name}`,
-        "selects old workers: if its load balancer is in the old VPC, the drain removes its last target",
-        "a load balancer's instance targets must be in its own VPC, and the plan moves only the ingress",
-        "move its clients to the ingress or to a load balancer in the new VPC before the drain",
-      ),
-    );

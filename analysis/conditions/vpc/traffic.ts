@@ -1,56 +1,56 @@
-/** Conditions on the way of a request from the ingress Service outwards: NodePort, targets, load balancer. */
+/** Conditions on the path of ingress traffic: load balancer, targets, NodePort and Service. */
 import { z } from "zod";
 import type { AwsFacts, TargetFacts, TargetGroupFacts } from "../../aws.ts";
 import { servingPods } from "../../workloads/endpoints.ts";
-import type { Finding } from "../../finding.ts";
+import { defineRule, type Finding } from "../../finding.ts";
 import { instanceIdOf, placesKnown } from "../../vpc/select.ts";
 import { onService } from "../services.ts";
 import { someOf } from "./selection.ts";
-import { condition, NOT_DECIDED, type Judgement } from "../condition.ts";
+import { notRead } from "../../unread.ts";
+import { condition } from "../condition.ts";
 
 const Service = z.strictObject({ namespace: z.string(), service: z.string() });
 const TargetGroup = z.strictObject({ targetGroup: z.string() });
 
-/** The Service is there, selects pods, and has this NodePort. */
+const SERVICE_NODEPORT = defineRule({
+  code: "SERVICE-NODEPORT",
+  severity: "refuse",
+  rule: "the ingress Service must have the configured NodePort, because the load balancers send traffic to that port of the nodes",
+  repair: "set ingress.nodePort to the Service's NodePort",
+});
+
+const SERVICE_SELECTOR = defineRule({
+  code: "SERVICE-SELECTOR",
+  severity: "refuse",
+  rule: "the ingress Service needs a selector, by which the plan finds the ingress controller's pods",
+  repair: "give it a selector for the ingress controller's pods",
+});
+
+/** The Service exists, and has a selector and this NodePort. */
 export const servicePresent = condition(
   Service.extend({ nodePort: z.number() }),
   ({ inventory }, { nodePort, ...name }) =>
     onService(inventory, name, ({ type, ports, selector }) => {
-      const refuse = (code: string, message: string, rule: string, repair: string): Finding => ({
-        code,
-        severity: "refuse",
-        subject: `Service ${name.namespace}/${name.service}`,
-        message,
-        rule,
-        repair,
-      });
-      const own = ports.flatMap((port) => port.nodePort ?? []);
-      return [
-        ...(own.includes(nodePort)
-          ? []
-          : [
-              refuse(
-                "SERVICE-NODEPORT",
-                own.length === 0
-                  ? `is of type ${type}, with no NodePort`
-                  : `has NodePort ${own.join(", ")}, not ${nodePort}`,
-                "targets of the load balancers are nodes, at the Service's NodePort",
-                own.length === 0 ? "make it of type NodePort" : "set ingress.nodePort to the one meant",
-              ),
-            ]),
-        ...(Object.keys(selector).length > 0
-          ? []
-          : [
-              refuse(
-                "SERVICE-SELECTOR",
-                "has no selector",
-                "the ingress controller's pods are found by the Service's selector",
-                "give it the selector of the ingress controller's pods",
-              ),
-            ]),
-      ];
+      const subject = `Service ${name.namespace}/${name.service}`;
+      const nodePorts = ports.flatMap((port) => port.nodePort ?? []);
+      const findings: Finding[] = [];
+      if (nodePorts.length === 0) {
+        const repair = "change its type to NodePort";
+        findings.push(SERVICE_NODEPORT(subject, `is of type ${type}, with no NodePort`, { repair }));
+      } else if (!nodePorts.includes(nodePort)) {
+        findings.push(SERVICE_NODEPORT(subject, `has NodePort ${nodePorts.join(", ")}, not ${nodePort}`));
+      }
+      if (Object.keys(selector).length === 0) findings.push(SERVICE_SELECTOR(subject, "has no selector"));
+      return findings;
     }),
 );
+
+const TRAFFIC_POLICY = defineRule({
+  code: "TRAFFIC-POLICY",
+  severity: "hold",
+  rule: "externalTrafficPolicy must be Cluster while some targets have no ingress pod, or they drop connections. It returns to Local once every target has one, which saves a hop and preserves the client's address",
+  repair: "run pulumi up, and look for anything that resets the policy, such as a chart's values",
+});
 
 /** The Service has this externalTrafficPolicy. */
 export const trafficPolicy = condition(
@@ -58,41 +58,34 @@ export const trafficPolicy = condition(
   ({ inventory }, { policy, ...name }) =>
     onService(inventory, name, ({ externalTrafficPolicy }) => {
       if (externalTrafficPolicy === policy) return [];
-      return [
-        {
-          code: "TRAFFIC-POLICY",
-          severity: "hold",
-          subject: `Service ${name.namespace}/${name.service}`,
-          message: `has externalTrafficPolicy ${externalTrafficPolicy ?? "(none)"}`,
-          rule:
-            policy === "Cluster"
-              ? "Cluster while ingress pods are not where the load balancer's targets are: a node without one would drop connections"
-              : "Local again once every target has an ingress pod: one hop less, and the client's address",
-          repair: "pulumi up; look for what sets it back, such as a chart's values",
-        },
-      ];
+      const message = `has externalTrafficPolicy ${externalTrafficPolicy ?? "(none)"}, not ${policy}`;
+      return [TRAFFIC_POLICY(`Service ${name.namespace}/${name.service}`, message)];
     }),
 );
 
-/** So many healthy targets, in each of these zones; without zones, in all. */
+export const TARGETS_UNHEALTHY = defineRule({
+  code: "TARGETS-UNHEALTHY",
+  severity: "hold",
+  rule: "a target group must have enough healthy targets before traffic depends on them",
+  repair:
+    "find the reason with aws elbv2 describe-target-health, and check the NodePort, security group and health check",
+});
+
+/** There are `atLeast` healthy targets in each of these zones, or in total if `zones` is empty. */
 export const targetsHealthy = condition(
   TargetGroup.extend({ atLeast: z.number(), zones: z.array(z.string()) }),
   ({ aws }, { targetGroup, atLeast, zones }) =>
-    onTargetGroup(aws, targetGroup, (group, facts) => {
-      const zoneOf = new Map(facts.instances.map(({ id, zone }) => [id, zone]));
+    onTargetGroup(aws, targetGroup, (group) => {
+      const zoneOf = new Map(aws.instances.map(({ id, zone }) => [id, zone]));
       const healthy = group.targets.filter(({ state }) => state === "healthy");
-      const asked = zones.length === 0 ? [null] : zones;
-      return asked.flatMap((zone): Finding[] => {
+      return (zones.length === 0 ? [null] : zones).flatMap((zone): Finding[] => {
         const count = healthy.filter(({ id }) => zone === null || zoneOf.get(id) === zone).length;
         if (count >= atLeast) return [];
         const all = group.targets.filter(({ id }) => zone === null || zoneOf.get(id) === zone);
         return [
-          hold(
-            "TARGETS-UNHEALTHY",
-            targetGroup,
-            `${count} of ${all.length} targets${zone === null ? "" : ` in ${zone}`} are healthy${detail(all.filter(({ state }) => state !== "healthy"))}`,
-            `at least ${atLeast} healthy${zone === null ? "" : " in each zone"} before requests are sent there`,
-            "aws elbv2 describe-target-health says why; compare NodePort, security group and health check",
+          TARGETS_UNHEALTHY(
+            `target group ${targetGroup}`,
+            `${count} of ${all.length} targets${zone === null ? "" : ` in ${zone}`} are healthy${detail(all.filter(({ state }) => state !== "healthy"))}; expected at least ${atLeast}`,
           ),
         ];
       });
@@ -100,39 +93,41 @@ export const targetsHealthy = condition(
   ["aws"],
 );
 
+const TARGETS_NONE = defineRule({
+  code: "TARGETS-NONE",
+  severity: "hold",
+  rule: "the target group needs at least one target whose node runs a pod of the Service",
+  repair: "run pulumi up at the previous stage to register those nodes",
+});
+
+const TARGET_NOT_LOCAL = defineRule({
+  code: "TARGET-NOT-LOCAL",
+  severity: "hold",
+  rule: "with externalTrafficPolicy Local, a node without a pod drops connections until its health check fails",
+  repair:
+    "run pulumi up at the stage that narrows the targets, which deregisters it and waits until it has drained",
+});
+
 /**
  * Each target has a Ready pod of the Service on its node, so that externalTrafficPolicy Local drops nothing. Targets
- * that are draining count: their open connections may still send.
+ * that are draining count too, because their open connections may still carry requests.
  */
 export const targetsLocal = condition(
   TargetGroup.extend(Service.shape),
   ({ aws, inventory }, { targetGroup, ...name }) =>
     onTargetGroup(aws, targetGroup, (group) => {
-      if (!placesKnown(inventory) || inventory.endpoints === undefined) return NOT_DECIDED;
+      if (!placesKnown(inventory) || inventory.endpoints === undefined) notRead();
       return onService(inventory, name, (service) => {
         const serving = new Set(servingPods(inventory, service).map(({ nodeName }) => nodeName));
         const nodeOf = new Map(inventory.nodes.map((node) => [instanceIdOf(node), node.name]));
         const targets = group.targets.filter(({ state }) => state !== "unused");
-        if (targets.length === 0) {
-          return [
-            hold(
-              "TARGETS-NONE",
-              targetGroup,
-              "has no target",
-              "at least one target with a pod of the Service on its node",
-              "register the nodes that run one: pulumi up at the stage before",
-            ),
-          ];
-        }
+        if (targets.length === 0) return [TARGETS_NONE(`target group ${targetGroup}`, "has no target")];
         return targets
           .filter(({ id }) => !serving.has(nodeOf.get(id) ?? ""))
           .map(({ id, state }) =>
-            hold(
-              "TARGET-NOT-LOCAL",
-              targetGroup,
+            TARGET_NOT_LOCAL(
+              `target group ${targetGroup}`,
               `target ${id} (${nodeOf.get(id) ?? "no node"}, ${state}) has no Ready pod of ${name.namespace}/${name.service} on it`,
-              "with externalTrafficPolicy Local a node without a pod drops what arrives, until health checks have noticed",
-              "deregister it and wait until it has drained: pulumi up at the stage that narrows the targets",
             ),
           );
       });
@@ -140,95 +135,86 @@ export const targetsLocal = condition(
   ["aws"],
 );
 
-/** No target is left, not even one that is draining. A target group that is gone has none. */
+export const TARGETS_LEFT = defineRule({
+  code: "TARGETS-LEFT",
+  severity: "hold",
+  rule: "a target must be deregistered, and its whole deregistration delay must pass, before it stops serving or is terminated (kubernetes#79581)",
+  repair: "wait for draining targets, and deregister the others",
+});
+
+/** The target group has no targets, not even draining ones, or no longer exists. */
 export const targetsNone = condition(
   TargetGroup,
   ({ aws }, { targetGroup }) => {
-    if (aws === undefined) return NOT_DECIDED;
     const targets = aws.targetGroups.find(({ name }) => name === targetGroup)?.targets ?? [];
     if (targets.length === 0) return [];
-    return [
-      hold(
-        "TARGETS-LEFT",
-        targetGroup,
-        `has ${targets.length} targets${detail(targets)}`,
-        "an instance is deregistered, and drained for the whole deregistration delay, before it ends (kubernetes#79581)",
-        "wait for those that are draining; deregister the others",
-      ),
-    ];
+    return [TARGETS_LEFT(`target group ${targetGroup}`, `has ${targets.length} targets${detail(targets)}`)];
   },
   ["aws"],
 );
 
+const BALANCER_CUTS = defineRule({
+  code: "BALANCER-CUTS",
+  severity: "warn",
+  rule: "the config may allow some open connections to be cut when the old load balancer is retired",
+  repair:
+    "no action is needed if these are scanners. Otherwise look for clients that still use the old address",
+});
+
+const BALANCER_BUSY = defineRule({
+  code: "BALANCER-BUSY",
+  severity: "hold",
+  rule: "the old load balancer must keep serving until its last connection has closed (CloudWatch ActiveFlowCount)",
+  repair: "wait, since CloudWatch reports once a minute, and look for clients that still use the old address",
+});
+
 /**
- * No more open connections go through the load balancer than may be cut. One that is gone has none; no data is no answer. One that
- * faces the internet is found by scanners, and may never be without any.
+ * The load balancer is gone, or has at most `maxCutConnections` open connections. Scanners may keep an internet-facing one from
+ * ever reaching zero. Missing data does not count as idle.
  */
 export const balancerIdle = condition(
   z.strictObject({
     loadBalancer: z.string(),
     maxCutConnections: z.number(),
-    /** Where in the config `maxCutConnections` is. */
+    /** The config path of `maxCutConnections`. */
     setting: z.string(),
   }),
   ({ aws }, { loadBalancer, maxCutConnections, setting }) => {
-    if (aws === undefined) return NOT_DECIDED;
     const found = aws.loadBalancers.find(({ name }) => name === loadBalancer);
     if (found === undefined || found.activeFlows === 0) return [];
     const subject = `load balancer ${loadBalancer}`;
     if (found.activeFlows !== null && found.activeFlows <= maxCutConnections) {
-      return [
-        {
-          code: "BALANCER-CUTS",
-          severity: "warn",
-          subject,
-          message: `${found.activeFlows} open connections through it will be cut`,
-          rule: `the config lets up to ${maxCutConnections} be cut (${setting})`,
-          repair: "nothing, if these are scanners; else look for clients that keep the old address",
-        },
-      ];
+      const message = `${found.activeFlows} open connections through it will be cut; ${setting} allows up to ${maxCutConnections}`;
+      return [BALANCER_CUTS(subject, message)];
     }
-    return [
-      {
-        code: "BALANCER-BUSY",
-        severity: "hold",
-        subject,
-        message:
-          found.activeFlows === null
-            ? "its open connections are not known yet"
-            : `has ${found.activeFlows} open connections${maxCutConnections === 0 ? "" : `, more than ${maxCutConnections}`}`,
-        rule: "the old load balancer serves until the last connection through it has ended (CloudWatch ActiveFlowCount)",
-        repair: `wait: CloudWatch tells it by the minute; look for clients that keep the old address. If only scanners are left, set ${setting}`,
-      },
-    ];
+    const message =
+      found.activeFlows === null
+        ? "its open connections are not known yet"
+        : `has ${found.activeFlows} open connections${maxCutConnections === 0 ? "" : `, more than ${maxCutConnections}`}`;
+    const repair = `${BALANCER_BUSY.repair}. If only scanners are left, set ${setting}`;
+    return [BALANCER_BUSY(subject, message, { repair })];
   },
   ["aws"],
 );
 
-/** Judges a target group that is there. */
+export const TARGET_GROUP_ABSENT = defineRule({
+  code: "TARGET-GROUP-ABSENT",
+  severity: "hold",
+  rule: "the target group that an earlier stage created must exist",
+  repair: "run pulumi up at the stage that creates it, and compare its name with the config",
+});
+
+/** Calls `judge` with the target group, or reports that it is missing. */
 function onTargetGroup(
-  aws: AwsFacts | undefined,
+  aws: AwsFacts,
   name: string,
-  judge: (group: TargetGroupFacts, aws: AwsFacts) => Judgement,
-): Judgement {
-  if (aws === undefined) return NOT_DECIDED;
+  judge: (group: TargetGroupFacts) => readonly Finding[],
+): readonly Finding[] {
   const group = aws.targetGroups.find((one) => one.name === name);
-  if (group !== undefined) return judge(group, aws);
-  return [
-    hold("TARGET-GROUP-ABSENT", name, "is not there", "it stands from an earlier stage on", "pulumi up"),
-  ];
+  return group === undefined ? [TARGET_GROUP_ABSENT(`target group ${name}`, "does not exist")] : judge(group);
 }
 
 function detail(targets: readonly TargetFacts[]): string {
   if (targets.length === 0) return "";
   return `: ${someOf(targets.map(({ id, state, reason }) => `${id} ${state}${reason === null ? "" : ` (${reason})`}`))}`;
 }
-
-const hold = (code: string, targetGroup: string, message: string, rule: string, repair: string): Finding => ({
-  code,
-  severity: "hold",
-  subject: `target group ${targetGroup}`,
-  message,
-  rule,
-  repair,
-});

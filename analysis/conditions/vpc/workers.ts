@@ -4,16 +4,16 @@ import type { AwsFacts } from "../../aws.ts";
 import { budgetFindings } from "../../budgets/findings.ts";
 import { comebackFindings } from "../../placement/comeback.ts";
 import { drainFindings, podKey } from "../../drain/filters.ts";
+import { bucketsOn, podsOn } from "../../drain/on-nodes.ts";
 import { servingPods } from "../../workloads/endpoints.ts";
-import type { Finding } from "../../finding.ts";
-import { attempt } from "../../gaps.ts";
+import { defineRule, type Finding } from "../../finding.ts";
 import { groupsIn, hasAutoscalerTags, untaggedFinding, untaggedGroups } from "../../vpc/autoscaler.ts";
 import type { Inventory, PodFacts } from "../../inventory.ts";
 import { placePods } from "../../placement/placement.ts";
 import { preemptionFindings } from "../../placement/preemption-findings.ts";
 import type { Worker } from "../../vpc/select.ts";
 import { volumeZoneFindings } from "../../vpc/volume-zones.ts";
-import { askedWebhooks, bucketsOn, podsOn } from "../drains.ts";
+import { admissionFindings, NODE_NOT_EMPTY } from "../drains.ts";
 import { onService, servicePods } from "../services.ts";
 import {
   Apart,
@@ -24,17 +24,32 @@ import {
   Selected,
   someOf,
   TaintParam,
-  type Place,
+  type WorkerSelection,
 } from "./selection.ts";
-import { condition, NOT_DECIDED } from "../condition.ts";
+import { attempt, notRead, required } from "../../unread.ts";
+import { condition } from "../condition.ts";
 
 const namesOf = (workers: readonly Worker[]): string[] => workers.map(({ node }) => node.name);
 
-/** Every worker of the VPC carries the taint, or none does. Where no worker is left there is nothing to taint. */
+const NODE_UNTAINTED = defineRule({
+  code: "NODE-UNTAINTED",
+  severity: "hold",
+  rule: "every worker that will be drained must have the plan's taint, so that no new pod is scheduled on it",
+  repair: "run pulumi up again, or add the taint with kubectl taint",
+});
+
+const NODE_TAINTED = defineRule({
+  code: "NODE-TAINTED",
+  severity: "hold",
+  rule: "workers that should accept pods must not have the plan's taint",
+  repair: "run pulumi up again, or remove the taint with kubectl taint",
+});
+
+/** Every selected worker has the taint, or none has it if `present` is false. It also holds if no worker is left. */
 export const nodesTainted = condition(
   InVpc.extend({ taint: TaintParam, present: z.boolean() }),
-  (world, { taint, present, ...place }) =>
-    onWorkers(world, place, ({ workers }) => [
+  (world, { taint, present, ...selection }) =>
+    onWorkers(world, selection, ({ workers }) => [
       ...workers
         .filter(({ node }) => {
           const own = node.taints.find(({ key, effect }) => key === taint.key && effect === taint.effect);
@@ -42,48 +57,42 @@ export const nodesTainted = condition(
         })
         .map(({ node }): Finding => {
           const text = `${taint.key}=${taint.value}:${taint.effect}`;
-          return {
-            code: present ? "NODE-UNTAINTED" : "NODE-TAINTED",
-            severity: "hold",
-            subject: `Node ${node.name}`,
-            message: present ? `does not carry the taint ${text}` : `carries the taint ${text}`,
-            rule: present
-              ? `every worker in ${placeText(place)} carries it, so that no pod lands there again`
-              : `no worker in ${placeText(place)} carries it here`,
-            repair: `pulumi up again, or kubectl taint node ${node.name} ${text}${present ? "" : "-"}`,
-          };
+          const message = `is a worker in ${placeText(selection)} and ${present ? "lacks" : "has"} the taint ${text}`;
+          return (present ? NODE_UNTAINTED : NODE_TAINTED)(`Node ${node.name}`, message, {
+            repair: `run pulumi up again, or kubectl taint node ${node.name} ${text}${present ? "" : "-"}`,
+          });
         }),
-      ...(present ? untaggedWarnings(world.aws, place, workers, taint) : []),
+      ...(present ? autoscalerTagFindings(world.aws, selection, workers, taint) : []),
     ]),
   ["aws"],
 );
 
 /** These are only warnings, so files without groups or subnets still decide the condition. */
-function untaggedWarnings(
-  aws: AwsFacts | undefined,
-  place: Place,
+function autoscalerTagFindings(
+  aws: AwsFacts,
+  selection: WorkerSelection,
   workers: readonly Worker[],
   taint: z.output<typeof TaintParam>,
 ): Finding[] {
-  const groups = attempt(() => (aws === undefined ? [] : groupsIn(aws, place).filter(hasAutoscalerTags)));
+  const groups = attempt(() => groupsIn(aws, selection).filter(hasAutoscalerTags));
   if (!groups.decided) return [];
   return untaggedGroups(groups.value, workers, taint).map((group) => untaggedFinding(group, taint));
 }
 
-/** A drain of these workers would end: the same as `drain-allowed`, for nodes found by their VPC. */
+/** Like `drain-allowed`, for workers that are selected by their VPC. */
 export const workersDrainable = condition(
   Drained.extend({ taints: z.array(TaintParam) }),
-  (world, { acknowledge, taints, ...place }) =>
-    onWorkers(world, place, ({ workers }) => {
+  (world, { acknowledge, taints, ...selection }) =>
+    onWorkers(world, selection, ({ workers }) => {
       const { inventory } = world;
       const buckets = bucketsOn(inventory, namesOf(workers), acknowledge);
-      const leaving = [...buckets.evict, ...buckets.refuse].map(({ pod }) => pod);
+      const evicted = [...buckets.evict, ...buckets.refuse].map(({ pod }) => pod);
       return [
         ...drainFindings(buckets, acknowledge),
-        ...budgetFindings(inventory, leaving),
-        ...comebackFindings(inventory, leaving, { extraTaints: taints }),
-        // Those of DaemonSets too: here each instance ends when it is empty.
-        ...askedWebhooks(inventory, podsOn(inventory, namesOf(workers))),
+        ...budgetFindings(inventory, evicted),
+        ...comebackFindings(inventory, evicted, { extraTaints: taints }),
+        // DaemonSet pods count too, because each instance is terminated once it is empty.
+        ...admissionFindings(inventory, podsOn(inventory, namesOf(workers))),
       ];
     }),
   ["aws"],
@@ -92,50 +101,62 @@ export const workersDrainable = condition(
 /** Nothing that a drain would evict, or wait for, is left on these workers. */
 export const workersEmpty = condition(
   Drained,
-  (world, { acknowledge, ...place }) =>
-    onWorkers(world, place, ({ workers }) => {
+  (world, { acknowledge, ...selection }) =>
+    onWorkers(world, selection, ({ workers }) => {
       const buckets = bucketsOn(world.inventory, namesOf(workers), acknowledge);
-      const left = new Map<string, string[]>();
-      for (const { pod } of [...buckets.evict, ...buckets.refuse, ...buckets.waitFor]) {
-        const node = pod.nodeName ?? "";
-        left.set(node, [...(left.get(node) ?? []), podKey(pod)]);
-      }
-      return [...left].map(([node, pods]): Finding => ({
-        code: "NODE-NOT-EMPTY",
-        severity: "hold",
-        subject: `Node ${node}`,
-        message: `${pods.length} pods are still on it: ${someOf(pods)}`,
-        rule: "a drained node holds no pod but those of DaemonSets and the node itself",
-        repair: `kubectl get pods -A --field-selector spec.nodeName=${node}; describe those, then pulumi up again`,
-      }));
+      const left = [...buckets.evict, ...buckets.refuse, ...buckets.waitFor].map(({ pod }) => pod);
+      return [...Map.groupBy(left, (pod) => pod.nodeName ?? "")].map(([node, pods]) =>
+        NODE_NOT_EMPTY(`Node ${node}`, `${pods.length} pods are still on it: ${someOf(pods.map(podKey))}`, {
+          repair: `list them with kubectl get pods -A --field-selector spec.nodeName=${node} and describe them, then run pulumi up again`,
+        }),
+      );
     }),
   ["aws"],
 );
 
-/** No volume is attached to these workers: an instance that ends before its volumes are detached keeps them for minutes. */
+export const VOLUME_ATTACHED = defineRule({
+  code: "VOLUME-ATTACHED",
+  severity: "hold",
+  rule: "volumes must be detached before their instance is terminated, or their pods wait about six minutes for a forced detach (aws-ebs-csi-driver#1107)",
+  repair: "wait. If the volume stays attached, look for the pod that still uses it",
+});
+
+/** No volume is attached to these workers. An attachment to a deleted node is a warning. */
 export const attachmentsGone = condition(
   Selected,
-  (world, place) =>
-    onWorkers(world, place, ({ workers }) => {
+  (world, selection) =>
+    onWorkers(world, selection, ({ workers }) => {
       const { attachments, nodes } = world.inventory;
-      if (attachments === undefined) return NOT_DECIDED;
-      const here = new Set(namesOf(workers));
+      const selected = new Set(namesOf(workers));
       const known = new Set(nodes.map(({ name }) => name));
-      return attachments
-        .filter(({ node }) => here.has(node) || !known.has(node))
-        .map((one): Finding => ({
-          code: "VOLUME-ATTACHED",
-          severity: here.has(one.node) ? "hold" : "warn",
-          subject: `VolumeAttachment ${one.name}`,
-          message: `volume ${one.volume ?? "(inline)"} is ${one.attached ? "attached" : "about to be attached"} to ${one.node}${here.has(one.node) ? "" : ", which is no node of the cluster any more"}`,
-          rule: "an instance ends only after its volumes are detached, else their pods wait about six minutes for a forced detach (aws-ebs-csi-driver#1107)",
-          repair: `wait; if it stays, look for the pod that still uses it: kubectl describe volumeattachment ${one.name}`,
-        }));
+      return required(attachments)
+        .filter(({ node }) => selected.has(node) || !known.has(node))
+        .map(({ name, node, volume, attached }) => {
+          const message = `volume ${volume ?? "(inline)"} is ${attached ? "attached" : "about to be attached"} to ${node}${selected.has(node) ? "" : ", which is no longer a node of the cluster"}`;
+          return VOLUME_ATTACHED(`VolumeAttachment ${name}`, message, {
+            severity: selected.has(node) ? "hold" : "warn",
+            repair: `${VOLUME_ATTACHED.repair}: kubectl describe volumeattachment ${name}`,
+          });
+        });
     }),
   ["aws"],
 );
 
-/** What a drain of the workers of one place would evict finds room on those of the other. */
+const CAPACITY_SHORT = defineRule({
+  code: "CAPACITY-SHORT",
+  severity: "hold",
+  rule: "the remaining workers must have room for every replacement pod, or PodDisruptionBudgets stop the drain halfway",
+  repair: "raise the desired size of a pool that the pod can run on, or lower the pods' requests",
+});
+
+const CAPACITY_NOWHERE = defineRule({
+  code: "CAPACITY-NOWHERE",
+  severity: "hold",
+  rule: "every replacement pod must be allowed on a remaining worker, or PodDisruptionBudgets stop the drain halfway",
+  repair: "give a new pool the labels, taints or zones that the pod needs",
+});
+
+/** The pods that a drain evicts from the workers in `from` fit on the workers in `to`. */
 export const capacityFits = condition(
   z.strictObject({
     from: z.string(),
@@ -147,28 +168,24 @@ export const capacityFits = condition(
   }),
   (world, { from, to, clusterTag, labels, acknowledge, apart }) =>
     onWorkers(world, { vpc: from, clusterTag, labels, groups: apart?.from }, ({ workers }) =>
-      onWorkers(world, { vpc: to, clusterTag, groups: apart?.to }, (there) => {
+      onWorkers(world, { vpc: to, clusterTag, groups: apart?.to }, (destination) => {
         const { inventory } = world;
-        const pods = comingBack(inventory, namesOf(workers), acknowledge);
-        const placement = placePods(inventory, { pods, nodes: there.workers.map(({ node }) => node) });
-        if (!placement.decided) return NOT_DECIDED;
-        const unplaced = placement.unplaced.map(({ pod, why, forWantOfRoom }): Finding => ({
-          code: forWantOfRoom ? "CAPACITY-SHORT" : "CAPACITY-NOWHERE",
-          severity: "hold",
-          subject: `pod ${pod}`,
-          message: `finds no place on the workers in ${placeText({ vpc: to, groups: apart?.to })}: ${why}`,
-          rule: "what is evicted must find a place at once, else the budgets stop the drain half-way",
-          repair: forWantOfRoom
-            ? "raise the desired size of a pool it fits on, or lower what pods ask for"
-            : "give a new pool the labels, taints or zones that it needs",
-        }));
+        const pods = replacedPods(inventory, namesOf(workers), acknowledge);
+        const placement = placePods(inventory, { pods, nodes: destination.workers.map(({ node }) => node) });
+        if (!placement.decided) return notRead();
+        const unplaced = placement.unplaced.map(({ pod, why, forWantOfRoom }) =>
+          (forWantOfRoom ? CAPACITY_SHORT : CAPACITY_NOWHERE)(
+            `pod ${pod}`,
+            `cannot be scheduled on the workers in ${placeText({ vpc: to, groups: apart?.to })}: ${why}`,
+          ),
+        );
         return [...unplaced, ...preemptionFindings(placement.preemptions)];
       }),
     ),
   ["aws"],
 );
 
-/** Volumes of the pods on these workers can be mounted in the zones of the new pools on which their pods may run. */
+/** Each pod on these workers can mount its volumes in a zone of a new pool that it may run on. */
 export const volumeZones = condition(
   Selected.extend({
     pools: z.array(
@@ -180,19 +197,19 @@ export const volumeZones = condition(
       }),
     ),
   }),
-  (world, { pools, ...place }) =>
-    onWorkers(world, place, ({ workers }) => {
+  (world, { pools, ...selection }) =>
+    onWorkers(world, selection, ({ workers }) => {
       const { inventory } = world;
-      const pods = comingBack(inventory, namesOf(workers), []);
+      const pods = replacedPods(inventory, namesOf(workers), []);
       const known = inventory.claims !== undefined && inventory.volumes !== undefined;
-      if (!known || pods.some(({ claims }) => claims === undefined)) return NOT_DECIDED;
+      if (!known || pods.some(({ claims }) => claims === undefined)) notRead();
       return volumeZoneFindings(inventory, pods, pools);
     }),
   ["aws"],
 );
 
-/** The pods that a drain evicts and that a controller makes again. */
-function comingBack(
+/** The pods that a drain evicts and a controller replaces. */
+function replacedPods(
   inventory: Inventory,
   nodes: readonly string[],
   acknowledge: readonly string[],
@@ -201,43 +218,45 @@ function comingBack(
   return [...evict, ...refuse].map(({ pod }) => pod).filter(({ controller }) => controller !== null);
 }
 
-/** Every pod of the Service is on a worker of this VPC, and so many of them are Ready. */
+const POD_ELSEWHERE = defineRule({
+  code: "POD-ELSEWHERE",
+  severity: "hold",
+  rule: "all pods of the ingress Service must run on the expected workers before traffic depends on that",
+  repair:
+    "run pulumi up again. If the pod returns to the wrong nodes, compare its tolerations with their taints",
+});
+
+const SERVICE_PODS_FEW = defineRule({
+  code: "SERVICE-PODS-FEW",
+  severity: "hold",
+  rule: "the ingress Service must have enough ready endpoints on the expected workers",
+  repair: "check the Service's pods and EndpointSlices",
+});
+
+/** Every pod of the Service runs on a selected worker, and `atLeast` of them are ready endpoints. */
 export const servicePodsIn = condition(
   InVpc.extend({ namespace: z.string(), service: z.string(), atLeast: z.number() }),
-  (world, { namespace, service, atLeast, ...place }) => {
+  (world, { namespace, service, atLeast, ...selection }) => {
     const { inventory } = world;
-    // A pod may be Ready and not be among the endpoints yet: then nothing is sent to it.
-    if (inventory.endpoints === undefined) return NOT_DECIDED;
+    // A Ready pod gets no traffic until it is listed in the endpoints.
+    if (inventory.endpoints === undefined) notRead();
     return onService(inventory, { namespace, service }, (found) =>
-      onWorkers(world, place, ({ workers }) => {
-        const here = new Set(namesOf(workers));
+      onWorkers(world, selection, ({ workers }) => {
+        const selected = new Set(namesOf(workers));
         const pods = servicePods(inventory, found);
-        const ready = servingPods(inventory, found).filter(({ nodeName }) => here.has(nodeName ?? ""));
-        const elsewhere = pods.filter((pod) => pod.nodeName !== null && !here.has(pod.nodeName));
+        const ready = servingPods(inventory, found).filter(({ nodeName }) => selected.has(nodeName ?? ""));
+        const elsewhere = pods.filter((pod) => pod.nodeName !== null && !selected.has(pod.nodeName));
         const subject = `Service ${namespace}/${service}`;
-        return [
-          ...elsewhere.map((pod): Finding => ({
-            code: "POD-ELSEWHERE",
-            severity: "hold",
+        const findings = elsewhere.map((pod) =>
+          POD_ELSEWHERE(
             subject,
-            message: `its pod ${pod.name} is on ${pod.nodeName ?? ""}, no worker in ${placeText(place)}`,
-            rule: "all its pods are there before anything relies on it",
-            repair:
-              "pulumi up again; if the pod comes back there, compare its tolerations with the nodes' taints",
-          })),
-          ...(ready.length >= atLeast
-            ? []
-            : [
-                {
-                  code: "SERVICE-PODS-FEW",
-                  severity: "hold" as const,
-                  subject,
-                  message: `${ready.length} ready endpoints on workers in ${placeText(place)}`,
-                  rule: `at least ${atLeast}`,
-                  repair: `kubectl -n ${namespace} get pods -o wide, and get endpointslices -l kubernetes.io/service-name=${service} -o yaml; look at those that are not ready`,
-                },
-              ]),
-        ];
+            `its pod ${pod.name} is on ${pod.nodeName ?? ""}, which is not a worker in ${placeText(selection)}`,
+          ),
+        );
+        if (ready.length >= atLeast) return findings;
+        const message = `has ${ready.length} ready endpoints on workers in ${placeText(selection)}; expected at least ${atLeast}`;
+        const repair = `look for pods that are not ready: kubectl -n ${namespace} get pods -o wide, and get endpointslices -l kubernetes.io/service-name=${service} -o yaml`;
+        return [...findings, SERVICE_PODS_FEW(subject, message, { repair })];
       }),
     );
   },

@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { endpointsNow, hostOf, isAddress, peerUrlsAt } from "../../../analysis/etcd/urls.ts";
+import { endpointsNow, isAddress, peerUrlsAt } from "../../../analysis/etcd/urls.ts";
+import { hostOf } from "../../../analysis/support/hosts.ts";
 
 const octet = fc.integer({ min: 0, max: 255 });
 const ipv4 = fc.tuple(octet, octet, octet, octet).map((parts) => parts.join("."));
