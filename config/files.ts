@@ -1,61 +1,61 @@
-/** Files and folders that the config names, looked at before anything is planned. */
+/** Validates the files and folders that the config names, before anything is planned. */
 import { accessSync, constants, existsSync, statSync } from "node:fs";
 import path from "node:path";
-import type { Finding } from "../analysis/finding.ts";
+import { defineRule, type Finding } from "../analysis/finding.ts";
 import { expandHome } from "../cluster/connect.ts";
 import type { z } from "zod";
 import type { Etcd } from "./parts.ts";
 
-/** The folder for artefacts and evidence: evidence that can't be kept is none. */
+const OUT_NOT_WRITABLE = defineRule({
+  code: "OUT-NOT-WRITABLE",
+  severity: "refuse",
+  rule: "the folder `out` must be writable, because every stage writes artefacts and evidence to it",
+  repair: "choose a folder that can be created and written: pulumi config set out FOLDER",
+});
+
+const ETCD_FILE = defineRule({
+  code: "ETCD-FILE",
+  severity: "refuse",
+  rule: "the files that etcdctl authenticates with must exist before the plan starts",
+  repair: "set the path to an existing file",
+});
+
+/** Separate from ETCD-FILE, so that it is also reported to a reviewer who has the config but not the files. */
+const ETCD_CLIENT = defineRule({
+  code: "ETCD-CLIENT",
+  severity: "refuse",
+  rule: "etcd's client certificate and its key must be set together",
+  repair: "set both `etcd.cert` and `etcd.key`",
+});
+
 export function outFindings(out: string): Finding[] {
-  const finding = (message: string): Finding[] => [
-    {
-      code: "OUT-NOT-WRITABLE",
-      severity: "refuse",
-      subject: "cluster-migration:out",
-      message,
-      rule: "artefacts and evidence are written there by every stage",
-      repair: "pulumi config set out FOLDER, one that can be made and written",
-    },
-  ];
-  let at = path.resolve(out);
-  while (!existsSync(at)) at = path.dirname(at);
-  if (!statSync(at).isDirectory())
-    return finding(`'${out}' cannot be made: '${path.relative(".", at)}' is not a folder`);
+  const subject = "cluster-migration:out";
+  let existing = path.resolve(out);
+  while (!existsSync(existing)) existing = path.dirname(existing);
+  const shown = path.relative(".", existing) || ".";
+  if (!statSync(existing).isDirectory())
+    return [OUT_NOT_WRITABLE(subject, `'${out}' cannot be created: '${shown}' is not a folder`)];
   try {
-    accessSync(at, constants.W_OK | constants.X_OK);
+    accessSync(existing, constants.W_OK | constants.X_OK);
     return [];
   } catch {
-    return finding(`'${out}' cannot be written: no right to write in '${path.relative(".", at) || "."}'`);
+    return [OUT_NOT_WRITABLE(subject, `'${out}' cannot be written: no write permission in '${shown}'`)];
   }
 }
 
-/** Certificates that the config names are there: a missing one would be found out only when a snapshot is taken. */
+/** A missing certificate would otherwise show up only when a snapshot is taken. */
 export function etcdFileFindings(etcd: z.output<typeof Etcd>, plan: string): Finding[] {
-  const missing = etcd.cert === undefined ? "cert" : "key";
-  const half = (etcd.cert === undefined) !== (etcd.key === undefined);
-  const pair: Finding = {
-    // A code of its own: whoever has the config alone, and none of the files, is told too.
-    code: "ETCD-CLIENT",
-    severity: "refuse",
-    subject: `cluster-migration:${plan}.etcd.${missing}`,
-    message: "is not given, its other half is",
-    rule: "a client certificate and its key go together",
-    repair: `pulumi config set --path '${plan}.etcd.${missing}' FILE`,
-  };
-  const absent = (["cacert", "cert", "key"] as const).flatMap((name): Finding[] => {
+  const subject = (name: string): string => `cluster-migration:${plan}.etcd.${name}`;
+  const repair = (name: string): string => `pulumi config set --path '${plan}.etcd.${name}' FILE`;
+  const absent = (["cacert", "cert", "key"] as const).flatMap((name) => {
     const file = etcd[name];
     if (file === undefined || existsSync(expandHome(file))) return [];
-    return [
-      {
-        code: "ETCD-FILE",
-        severity: "refuse",
-        subject: `cluster-migration:${plan}.etcd.${name}`,
-        message: `there is no file '${file}'`,
-        rule: "what etcdctl authenticates with is there before anything is planned",
-        repair: `pulumi config set --path '${plan}.etcd.${name}' FILE`,
-      },
-    ];
+    return [ETCD_FILE(subject(name), `there is no file '${file}'`, { repair: repair(name) })];
   });
-  return half ? [pair, ...absent] : absent;
+  if ((etcd.cert === undefined) === (etcd.key === undefined)) return absent;
+  const [missing, present] = etcd.cert === undefined ? ["cert", "key"] : ["key", "cert"];
+  return [
+    ETCD_CLIENT(subject(missing), `is not set, but etcd.${present} is`, { repair: repair(missing) }),
+    ...absent,
+  ];
 }

@@ -1,6 +1,6 @@
 /**
- * Settings of the policy pack. They stand in the stack's config, so that whoever reviews a change reviews them too; the
- * program only checks their form, the pack obeys them.
+ * Settings of the policy pack. They are in the stack's config, so that they are reviewed with every change.
+ * The program only validates their format; the pack applies them.
  */
 import { z } from "zod";
 import { Day, ruled } from "./scalars.ts";
@@ -8,15 +8,14 @@ import { Day, ruled } from "./scalars.ts";
 const RuleName = ruled(
   z.string().regex(/^[a-z]+(-[a-z]+)+$/),
   "the name of a rule, as docs/policies.md lists them",
-  "take the name from the message that you want to answer",
+  "copy the name from the policy's message",
 );
 
 const PolicyException = z.strictObject({
   rule: RuleName,
-  /** One resource: there is no pattern. */
   resource: ruled(
     z.string().regex(/^[^\s*]+$/),
-    "one resource, by its Pulumi name or URN: no pattern",
+    "one resource, by its Pulumi name or URN, without wildcards",
     "write one exception for each resource",
   ),
   reason: ruled(
@@ -24,15 +23,14 @@ const PolicyException = z.strictObject({
     "why the rule may be broken here, in a sentence",
     "say what makes it safe, or why it cannot wait",
   ),
-  /** Who answers for it. */
-  by: ruled(z.string().trim().min(2), "who answers for it", "name a person or a team"),
-  /** The last day on which it counts. */
+  by: ruled(z.string().trim().min(2), "who is responsible for the exception", "name a person or a team"),
+  /** The last day on which the exception applies. */
   until: Day,
 });
 export type PolicyException = z.output<typeof PolicyException>;
 
 export const PolicySettings = z.strictObject({
-  /** Of single rules of the pack `advice`; the rules of the pack `migration` are mandatory and stay so. */
+  /** Enforcement levels of individual rules in the pack `advice`. The rules of the pack `migration` are always mandatory. */
   levels: z
     .record(RuleName, ruled(z.enum(["advisory", "mandatory"]), "advisory or mandatory", "choose one"))
     .optional(),

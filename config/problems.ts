@@ -1,11 +1,33 @@
-/** Turns what zod found into findings that carry config path, value, rule and repair, all at once. */
+/** Converts zod's issues into findings with the config path, the value, the rule and the repair. */
 import { z } from "zod";
-import type { Finding } from "../analysis/finding.ts";
+import { defineRule, type Finding } from "../analysis/finding.ts";
+import { isObject } from "../analysis/support/json.ts";
 import { pathText, show, wrongType } from "../analysis/support/show.ts";
 import { nearest } from "../analysis/support/suggest.ts";
 import type { RuleMeta } from "./scalars.ts";
 
-/** Every problem of `input` under `schema`, or its parsed value. `root` is the path prefix in messages. */
+export const CONFIG_MISSING = defineRule({
+  code: "CONFIG-MISSING",
+  severity: "refuse",
+  rule: "every required setting must be set",
+  repair: "add the setting",
+});
+
+export const CONFIG_VALUE = defineRule({
+  code: "CONFIG-VALUE",
+  severity: "refuse",
+  rule: "every setting must have the type and format that its schema requires",
+  repair: "correct the value",
+});
+
+export const CONFIG_UNKNOWN_KEY = defineRule({
+  code: "CONFIG-UNKNOWN-KEY",
+  severity: "refuse",
+  rule: "the config may contain only known keys",
+  repair: "remove the key",
+});
+
+/** Returns the parsed value, or every problem of `input`. `root` is the path prefix in messages. */
 export function parseStrict<T extends z.ZodType>(
   schema: T,
   input: unknown,
@@ -15,12 +37,12 @@ export function parseStrict<T extends z.ZodType>(
   | { readonly ok: false; readonly problems: readonly Finding[] } {
   const parsed = schema.safeParse(input, { reportInput: true });
   if (parsed.success) return { ok: true, value: parsed.data };
-  const issues = parsed.error.issues.filter(saysMore);
+  const issues = parsed.error.issues.filter(addsInformation);
   return { ok: false, problems: issues.flatMap((issue) => toFindings(issue, schema, root)) };
 }
 
-/** A value of the wrong form is told once: what else is asked of one of the right form says nothing about it. */
-function saysMore(
+/** A malformed value is reported once, because further issues at the same path add nothing. */
+function addsInformation(
   { path, code }: z.core.$ZodIssue,
   index: number,
   all: readonly z.core.$ZodIssue[],
@@ -44,67 +66,54 @@ function toFindings(issue: z.core.$ZodIssue, schema: z.ZodType, root: string): F
     const known = keysOf(schemaAt(schema, path));
     return issue.keys.map((key) => unknownKey(at([key]), key, known));
   }
-  const own = issue.code === "invalid_key" ? keyAt(schema, path.slice(0, -1)) : schemaAt(schema, path);
-  const meta = ruleOf(own) ?? groupRule(own, at());
-  const problem = (code: string, message: string, rule: RuleMeta | undefined): Finding[] => [
-    {
-      code,
-      severity: "refuse",
-      subject: at(),
-      message,
-      rule: rule?.rule ?? issue.message,
-      repair: rule?.repair ?? "correct the value",
-    },
-  ];
+  const field = issue.code === "invalid_key" ? keyAt(schema, path.slice(0, -1)) : schemaAt(schema, path);
+  const meta = ruleOf(field) ?? groupRule(field, at());
+  const rule = meta?.rule ?? issue.message;
   if (issue.code === "custom") {
-    // A rule between several settings: zod hands over all of them, and the path says which one is meant.
+    // For a rule that spans several settings, zod passes the whole group, and the path selects the setting.
     const parts = issue.input as Readonly<Record<string, unknown>>;
     const value = path.length > 0 && isObject(parts) ? parts[String(path.at(-1))] : parts;
     const given: unknown = issue.params?.["repair"];
-    const repair = typeof given === "string" ? given : (meta?.repair ?? "correct the value");
-    return problem("CONFIG-VALUE", `${show(value)} does not fit`, { rule: issue.message, repair });
+    const repair = typeof given === "string" ? given : meta?.repair;
+    return [CONFIG_VALUE(at(), `${show(value)} is not valid`, { rule: issue.message, repair })];
   }
   const value = issue.input;
   if (value === undefined) {
-    // Documents of commands are written by the program: no config setting would mend them.
-    const noSetting = root !== "" || keysOf(schemaAt(schema, path)).length > 0;
-    return problem("CONFIG-MISSING", "is not given", {
-      rule: meta?.rule ?? "is required",
-      repair: noSetting
-        ? (meta?.repair ?? "give it")
-        : `pulumi config set --path '${at()}' …${meta === undefined ? "" : ` (${meta.repair})`}`,
-    });
+    // `pulumi config set` cannot fix a command's document, which the program writes, or set a whole group.
+    const settable = root === "" && keysOf(schemaAt(schema, path)).length === 0;
+    const repair = settable
+      ? `pulumi config set --path '${at()}' …${meta === undefined ? "" : ` (${meta.repair})`}`
+      : meta?.repair;
+    return [CONFIG_MISSING(at(), "is not set", { rule: meta?.rule, repair })];
   }
   if (issue.code === "invalid_type") {
-    // 123, true or 1.5 as a name: YAML takes what has no quotes for something else.
+    // YAML reads an unquoted name such as 123, true or 1.5 as a number or a boolean.
     const bare = issue.expected === "string" && (typeof value === "number" || typeof value === "boolean");
     const hint =
-      bare && own?.safeParse(String(value)).success === true
-        ? ": it lacks its quotes"
-        : typeof value === "string" && own?.safeParse(unquoted(value)).success === true
-          ? ": take its quotes away"
+      bare && field?.safeParse(String(value)).success === true
+        ? "; put it in quotes"
+        : typeof value === "string" && field?.safeParse(unquoted(value)).success === true
+          ? "; remove the quotes"
           : "";
-    return problem("CONFIG-VALUE", `${show(value)} ${wrongType(value, issue.expected)}${hint}`, meta);
+    return [
+      CONFIG_VALUE(at(), `${show(value)} ${wrongType(value, issue.expected)}${hint}`, { ...meta, rule }),
+    ];
   }
   if (issue.code === "invalid_value" && typeof value === "string") {
     const meant = nearest(value.trim(), issue.values.map(String));
     if (meant !== null && meta !== undefined)
-      return problem("CONFIG-VALUE", `${show(value)} does not fit`, {
-        ...meta,
-        repair: `did you mean '${meant}'?`,
-      });
+      return [
+        CONFIG_VALUE(at(), `${show(value)} is not valid`, { rule, repair: `did you mean '${meant}'?` }),
+      ];
   }
   const detail = meta === undefined ? ` (${issue.message})` : "";
-  return problem("CONFIG-VALUE", `${show(value)} does not fit${detail}`, meta);
+  return [CONFIG_VALUE(at(), `${show(value)} is not valid${detail}`, { ...meta, rule })];
 }
 
 const unquoted = (text: string): boolean | number =>
   text === "true" || text === "false" ? text === "true" : Number(text);
 
-const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === "object" && value !== null && !Array.isArray(value);
-
-/** For a group of settings that is missing or is none: which parts it needs. */
+/** The rule for a group of settings that is missing or is not an object. It lists the required keys. */
 function groupRule(schema: z.ZodType | undefined, at: string): RuleMeta | undefined {
   const inner = schema === undefined ? undefined : unwrap(schema);
   if (!(inner instanceof z.ZodObject)) return undefined;
@@ -113,25 +122,21 @@ function groupRule(schema: z.ZodType | undefined, at: string): RuleMeta | undefi
   const needed = parts.filter(([, part]) => !part.safeParse(undefined).success).map(([name]) => name);
   return {
     rule: `a group of settings${needed.length === 0 ? "" : ` that needs: ${needed.join(", ")}`}`,
-    repair: `set its parts: pulumi config set --path '${at}.${needed[0] ?? parts[0]?.[0] ?? "NAME"}' …${
+    repair: `set its keys: pulumi config set --path '${at}.${needed[0] ?? parts[0]?.[0] ?? "NAME"}' …${
       schema?.safeParse(undefined).success === true ? "; or leave it out" : ""
     }`,
   };
 }
 
-/** An unknown key, with the nearest known one. */
+/** Reports an unknown key and suggests the nearest known key. */
 export function unknownKey(subject: string, key: string, known: readonly string[]): Finding {
-  // `timeout` for `timeoutSeconds`.
+  // A prefix counts too, such as `timeout` for `timeoutSeconds`.
   const suggestion =
     nearest(key, known) ?? known.find((one) => key.length > 3 && one.startsWith(key)) ?? null;
-  return {
-    code: "CONFIG-UNKNOWN-KEY",
-    severity: "refuse",
-    subject,
-    message: `there is no setting of the name ${show(key)}`,
-    rule: `known here: ${known.join(", ")}`,
-    repair: suggestion === null ? "remove it" : `did you mean '${suggestion}'? Otherwise remove it`,
-  };
+  return CONFIG_UNKNOWN_KEY(subject, `there is no setting named ${show(key)}`, {
+    rule: `valid keys: ${known.join(", ")}`,
+    repair: suggestion === null ? undefined : `did you mean '${suggestion}'? Otherwise remove it`,
+  });
 }
 
 /** The schema found by walking `path` from `schema`, through optional, default and array wrappers. */
@@ -147,7 +152,7 @@ function schemaAt(schema: z.ZodType, path: readonly (string | number)[]): z.ZodT
   return at;
 }
 
-/** What the names in a group of any names have to be. */
+/** The schema of the keys of the record at `path`. */
 function keyAt(schema: z.ZodType, path: readonly (string | number)[]): z.ZodType | undefined {
   const at = schemaAt(schema, path);
   const inner = at === undefined ? undefined : unwrap(at);

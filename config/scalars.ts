@@ -1,6 +1,6 @@
 /**
- * Scalars shared by the schemas of all plans. Each carries its rule and its repair as metadata, so that a problem
- * found anywhere in a config can say both (see problems.ts).
+ * Scalars shared by the schemas of all plans. Each carries its rule and its repair as metadata, so that every
+ * config finding can include both (see problems.ts).
  */
 import { z } from "zod";
 
@@ -30,15 +30,15 @@ export const NodeName = ruled(
     .string()
     .max(253)
     .regex(/^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$/),
-  "an RFC 1123 subdomain, as the names of nodes are: at most 253 of a-z, 0-9, '-' and '.'",
+  "an RFC 1123 subdomain, like every node name: at most 253 of a-z, 0-9, '-' and '.'",
   "write the node's name exactly as `kubectl get nodes` shows it",
 );
 
-/** What kubeadm can bring a cluster to: a release or a pre-release, without a vendor's mark. */
+/** A version that kubeadm can upgrade to: a release or pre-release without a vendor suffix. */
 export const KubeadmVersion = ruled(
   z.string().regex(/^v?\d+\.\d+\.\d+(-(alpha|beta|rc)\.\d+)?$/),
-  'a whole Kubernetes version as kubeadm knows them, in quotes, such as "v1.35.4"',
-  "write major, minor and patch, in quotes, without a vendor's mark: YAML reads an unquoted 1.30 as the number 1.3",
+  'a full Kubernetes version that kubeadm accepts, in quotes, such as "v1.35.4"',
+  "write major, minor and patch, in quotes, without a vendor suffix; YAML reads an unquoted 1.30 as the number 1.3",
 );
 
 export const Seconds = ruled(
@@ -48,43 +48,43 @@ export const Seconds = ruled(
 );
 
 export const FilePath = ruled(
-  // No line end: what has one is the content of a file, pasted in the place of its path.
+  // A value with a newline is a file's content, pasted instead of its path.
   z.string().regex(/^[^\n\0]{1,4096}$/),
   "a path, absolute or relative to the project's folder ('~/' is the home folder)",
   "give the path of a file",
 );
 
-/** An argument vector: run as it is, by no shell. */
 const PLACEHOLDERS = ["node", "version", "package"] as const;
 
-/** Every `{placeholder}` in it is one that gets filled in: a misspelt one would reach the machine as it is. */
-const knowsPlaceholders = (part: string): boolean =>
+/** A misspelt `{placeholder}` would reach the machine unchanged. */
+const placeholdersKnown = (part: string): boolean =>
   [...part.matchAll(/\{(\w+)\}/g)].every(([, name]) => PLACEHOLDERS.some((one) => one === name));
 
 export const Argv = ruled(
   z
     .array(
       ruled(
-        z.string().min(1).refine(knowsPlaceholders, {
-          error: "placeholders are {node}, {version} and {package}: another reaches the machine as it is",
+        z.string().min(1).refine(placeholdersKnown, {
+          error:
+            "placeholders are {node}, {version} and {package}; any other would reach the machine unchanged",
         }),
         `an argument of a command; placeholders are ${PLACEHOLDERS.map((name) => `{${name}}`).join(", ")}`,
         "remove it, give it a value, or correct the placeholder",
       ),
     )
     .min(1),
-  "a list of arguments, run as they are, by no shell",
-  'write each argument as an element of its own: ["ssh", "{node}", "sudo"]',
+  "a list of arguments, run without a shell",
+  'write each argument as a separate element: ["ssh", "{node}", "sudo"]',
 );
 
 /**
- * Of a service. None has a user and a password in it: settings are shown in previews and evidence, and `fetch` refuses
+ * A service's URL. It must not contain credentials, because previews and evidence show settings, and `fetch` rejects
  * such a URL anyway (Fetch standard, "Request" constructor).
  */
-export const webUrl = (of: string, repair: string): z.ZodURL =>
+export const webUrl = (service: string, repair: string): z.ZodURL =>
   ruled(
     z.url({ protocol: /^https?$/ }).regex(/^\w+:\/\/[^/?#@]*([/?#]|$)/),
-    `the URL of ${of}, without user and password`,
+    `the URL of ${service}, without user and password`,
     repair,
   );
 
@@ -104,19 +104,19 @@ export const EtcdEndpoint = ruled(
 export const PodRef = ruled(
   z.string().regex(/^[a-z0-9-]+\/([A-Z][A-Za-z0-9]{0,62}\/)?[a-z0-9.-]+$/),
   "a pod as namespace/name, or the owner of pods as namespace/Kind/name",
-  "acknowledge one pod or one owner at a time, e.g. shop/debug-shell or shop/Deployment/cart: there is no global force",
+  "acknowledge one pod or one owner at a time, e.g. shop/debug-shell or shop/Deployment/cart; there is no global force option",
 );
 
-/** An IPv4 range, written with its first address. */
+/** An IPv4 CIDR, written with its first address. */
 export const Cidr = ruled(
-  z.cidrv4().refine((text) => startsRange(text), {
-    error: "the address is not the first of its range: bits below the prefix are set",
+  z.cidrv4().refine((text) => isNetworkAddress(text), {
+    error: "a CIDR must start at its network address, with no host bits set",
   }),
-  "an IPv4 range in CIDR form, such as 10.1.0.0/16",
-  "write the range's first address and its prefix length",
+  "an IPv4 CIDR, such as 10.1.0.0/16",
+  "write the network address and the prefix length",
 );
 
-function startsRange(text: string): boolean {
+function isNetworkAddress(text: string): boolean {
   const [address = "", prefix = ""] = text.split("/");
   const value = address.split(".").reduce((sum, part) => sum * 256 + Number(part), 0);
   return value % 2 ** (32 - Number(prefix)) === 0;
@@ -136,14 +136,14 @@ export const LabelValue = ruled(
   "write it as `kubectl get nodes --show-labels` shows it",
 );
 
-/** A day in UTC. The engine hands an unquoted date of YAML over as `2026-12-31 00:00:00 +0000 UTC` (Go, Time.String). */
+/** A date in UTC. The engine passes an unquoted YAML date as `2026-12-31 00:00:00 +0000 UTC` (Go, Time.String). */
 export const Day = ruled(
   z
     .string()
     .regex(/^\d{4}-\d{2}-\d{2}( 00:00:00 \+0000 UTC)?$/)
     .refine((text) => isDay(text.slice(0, 10)), { error: "there is no such day" })
     .transform((text) => text.slice(0, 10)),
-  "a day, such as 2026-12-31",
+  "a date, such as 2026-12-31",
   "write year, month and day with hyphens",
 );
 

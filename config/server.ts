@@ -1,10 +1,9 @@
-/** Settings of the plan `server`. Rules that join several of them are in analysis/server/config-findings.ts. */
+/** Settings of the plan `server`. Rules that span several of them are in analysis/server/config-findings.ts. */
 import { z } from "zod";
-import { LONGEST_AGE_MINUTES } from "../analysis/etcd/snapshot.ts";
 import { milliValue, wholeValue } from "../cluster/quantity.ts";
-import { Drain, Verify } from "./parts.ts";
+import { Drain, MaxSnapshotAge, Verify } from "./parts.ts";
 import { Day, FilePath, LabelKey, LabelValue, NodeName, PodRef, ruled, Seconds, webUrl } from "./scalars.ts";
-import { domainName, Port, Region, Ttl, ZoneId } from "./vpc-scalars.ts";
+import { hostName, Port, Region, Resolvers, Ttl, ZoneId } from "./vpc-scalars.ts";
 
 const Address = ruled(
   z.ipv4(),
@@ -12,43 +11,39 @@ const Address = ruled(
   "write the machine's address as `talosctl get addresses` shows it",
 );
 
-const Host = ruled(
-  domainName(""),
-  "a domain name in lower case, without a final dot",
-  "write it as api.example.com",
-);
+const Host = hostName("api.example.com");
 
 function quantity(parse: (text: string) => number, example: string) {
-  const rule = `a quantity as Kubernetes writes them, in quotes, such as "${example}"`;
-  const fits = (text: string): boolean => {
+  const rule = `a Kubernetes quantity, in quotes, such as "${example}"`;
+  const isPositive = (text: string): boolean => {
     try {
       return parse(text) > 0;
     } catch {
       return false;
     }
   };
-  return ruled(z.string().refine(fits, { error: rule }), rule, `write it as "${example}"`);
+  return ruled(z.string().refine(isPositive, { error: rule }), rule, `write it as "${example}"`);
 }
 
 const Bytes = quantity(wholeValue, "64Gi");
 
 const Machine = z.strictObject({
-  /** Its Node, which is also its name in etcd. */
+  /** The name of its Node and of its etcd member. */
   node: NodeName,
-  /** Where its Talos API is, and its API server. */
+  /** The address of its Talos API and its API server. */
   address: Address,
 });
 
 const Talos = z.strictObject({
-  /** Of the cluster, of `talosctl`, and of the new machine's image: one and the same. */
+  /** The cluster, `talosctl` and the new machine's image must all have this version. */
   version: ruled(
     z.string().regex(/^v\d+\.\d+\.\d+(-(alpha|beta|rc)\.\d+)?$/),
     "a release of Talos Linux, such as v1.13.9",
-    "write it as `talosctl version` shows it behind Tag",
+    "write it as `talosctl version` shows it after Tag",
   ),
-  /** As `talosctl` reads it. */
+  /** The talosconfig file. */
   config: FilePath,
-  /** Default: the one that the file has as its current. */
+  /** Default: the file's current context. */
   context: ruled(z.string().min(1), "the name of a context", "see `talosctl config contexts`").optional(),
 });
 
@@ -60,29 +55,29 @@ const Machines = z.strictObject({
     "write it as [{ node: small-2, address: 203.0.113.11 }], or leave it out for none",
   ).default([]),
   new: Machine.extend({
-    /** What was ordered. The machine itself is looked at when it has joined. */
+    /** The size as ordered. The real size is verified after the machine joins. */
     cpu: quantity(milliValue, "16"),
     memory: Bytes,
-    /** For volumes: the disk that `volumes.storageClass` takes them from. */
+    /** The size of the disk that volumes are provisioned from. */
     disk: Bytes,
-    /** Its whole machine config. Holds every key of the cluster. */
+    /** The complete machine config. It contains all of the cluster's keys. */
     config: FilePath,
   }),
 });
 
 const Endpoint = z.strictObject({
-  /** What the cluster will be called by: in the API's certificate already. */
+  /** The DNS name of the new endpoint. The API server's certificate must already include it. */
   name: Host,
   port: Port.default(6443),
-  /** Try mode rolls the change back by itself after so long. */
+  /** Try mode reverts the change automatically after this time. */
   tryMinutes: ruled(z.number().min(0.5).max(30), "minutes, 0.5 to 30", "give a number of minutes").default(3),
   /**
-   * `overlap`: API servers go on accepting tokens of the former issuer while the new one signs (Talos 1.13 and later). `restart`: they
+   * `overlap`: API servers keep accepting tokens from the old issuer while the new one signs (Talos 1.13 and later). `restart`: they
    * do not, and all pods with a token are restarted at once.
    */
   issuers: ruled(
     z.enum(["overlap", "restart"]),
-    "overlap, or restart where Talos is older than 1.13",
+    "overlap, or restart if Talos is older than 1.13",
     "give one of the two",
   ).default("overlap"),
   /** Stage `settle` restarts pods whose tokens the kubelet would not renew while the stage waits. */
@@ -90,44 +85,38 @@ const Endpoint = z.strictObject({
 });
 
 const Dns = z.strictObject({
-  /** Of the Route 53 zone with the records. Left out: they are elsewhere, and you change them when the stage asks for it. */
+  /** The Route 53 zone of the records. If it is not set, you change the records when a stage asks you to. */
   zoneId: ZoneId.optional(),
   region: Region.default("us-east-1"),
-  /** Of Route 53: a lab, or a gateway. Default: AWS's own. */
+  /** A custom Route 53 endpoint, such as a lab or a gateway. */
   endpoint: webUrl("Route 53's API", "leave it out for AWS's own endpoint").optional(),
-  /** Of the records as they are. */
+  /** The records' current TTL. */
   ttlSeconds: Ttl.default(60),
-  resolvers: ruled(
-    z.array(ruled(z.string().regex(/^[^\s:]+:\d{1,5}$/), "a resolver as host:port", "such as 10.0.0.2:53")),
-    "a list of resolvers",
-    'write it as ["10.0.0.2:53"]',
-  ).default([]),
+  resolvers: Resolvers,
 });
 
 const Prometheus = z.strictObject({
   url: webUrl(
     "Prometheus",
-    "write it as http://prometheus.example.com:9090; a bearer token belongs into the file that tokenFile names",
+    "write it as http://prometheus.example.com:9090; a bearer token belongs in the file that tokenFile names",
   ),
   /** A file with a bearer token. */
   tokenFile: FilePath.optional(),
-  /** What the old machines use together. `{instances}` becomes a regular expression of their addresses. */
+  /** The combined usage of the old machines. `{instances}` becomes a regular expression of their addresses. */
   memory: ruled(
     z.string().min(1),
-    "a PromQL expression of one value, in bytes",
+    "a PromQL expression that returns one value, in bytes",
     "try it in Prometheus first",
   ).default(
     'sum(node_memory_MemTotal_bytes{instance=~"{instances}"} - node_memory_MemAvailable_bytes{instance=~"{instances}"})',
   ),
   cpu: ruled(
     z.string().min(1),
-    "a PromQL expression of one value, in cores",
+    "a PromQL expression that returns one value, in cores",
     "try it in Prometheus first",
   ).default('sum(rate(node_cpu_seconds_total{instance=~"{instances}",mode!~"idle|iowait"}[5m]))'),
-  /** Part of the new machine that has to stay free at the peak. */
-  reservePercent: ruled(z.number().min(0).max(90), "percent, 0 to 90", "give a number of percent").default(
-    20,
-  ),
+  /** The share of the new machine that must stay free at peak load. */
+  reservePercent: ruled(z.number().min(0).max(90), "percent, 0 to 90", "give a percentage").default(20),
 });
 
 /** The identity of Talos's own releases: the workflow that builds them, at the release's tag. */
@@ -136,15 +125,15 @@ export const releaseIdentity = (version: string): string =>
   `https://github.com/siderolabs/talos/.github/workflows/ci.yaml@refs/tags/${version}`;
 
 const Image = z.strictObject({
-  /** Of an official release; what the new machine was, or will be, started from. */
+  /** The official release image that the new machine boots from. */
   file: FilePath,
   /** `sha256sum.txt` of the release. */
   checksums: FilePath,
   /** Cosign's bundle for `checksums`. */
   bundle: FilePath,
-  /** Public key of who signed; default: Talos's release workflow, by its identity. */
+  /** The signer's public key; default: Talos's release workflow, by its identity. */
   key: FilePath.optional(),
-  /** Of who signed without a key, where it is another. */
+  /** The identity of a different keyless signer. */
   identity: ruled(
     z.string().min(1),
     "an identity as cosign prints it",
@@ -153,7 +142,7 @@ const Image = z.strictObject({
 });
 
 const Pin = z.strictObject({
-  /** Label of nodes by which applications are pinned to them. */
+  /** The node label that pins applications to nodes. */
   key: LabelKey,
   value: LabelValue.default("true"),
 });
@@ -166,7 +155,7 @@ const Claim = ruled(
 
 const Volume = z.strictObject({
   claim: Claim,
-  /** What uses it, and is stopped while it is copied. */
+  /** The workload that uses the claim. It is stopped during the copy. */
   application: ruled(
     z.string().regex(/^[a-z0-9-]{1,63}\/(Deployment|StatefulSet)\/[a-z0-9][a-z0-9.-]{0,252}$/),
     "a workload as namespace/Deployment/name or namespace/StatefulSet/name",
@@ -175,20 +164,20 @@ const Volume = z.strictObject({
 });
 
 const Copy = z.strictObject({
-  /** With sh, find, sort, stat, tar, sha256sum, as busybox and GNU have them. */
+  /** Must contain the busybox or GNU versions of sh, find, sort, stat, tar and sha256sum. */
   image: ruled(
     z.string().regex(/^[^\s@]+@sha256:[0-9a-f]{64}$/),
-    "an image with its digest: what sees all your data is no moving tag",
+    "an image pinned by digest, because it can read all your data",
     "write it as docker.io/library/busybox@sha256:…",
   ),
-  /** For one volume, application stopped. */
+  /** Timeout for copying one volume while its application is stopped. */
   timeoutSeconds: Seconds.default(14_400),
 });
 
 const Keep = z.strictObject({
   /** The old machines' disks stay untouched until then. */
   until: Day,
-  /** Volumes on old machines whose copy there may be lost with the system's own partitions. */
+  /** Claims whose copy on an old machine may be lost when the system partitions are wiped. */
   lose: ruled(
     z.array(Claim),
     "a list of claims, each as namespace/name",
@@ -201,9 +190,9 @@ export const ServerConfig = z.strictObject({
   machines: Machines,
   endpoint: Endpoint,
   dns: Dns.prefault({}),
-  /** Names of the sites, on the old machines' addresses today. */
+  /** The sites' DNS names, which now point to the old machines. */
   sites: ruled(z.array(Host), "a list of domain names", 'write it as ["shop.example.com"]').default([]),
-  /** Where the ingress takes their visitors' connections, on every machine. */
+  /** The port that the ingress listens on, on every machine. */
   sitePort: Port.default(443),
   prometheus: Prometheus,
   image: Image,
@@ -214,7 +203,7 @@ export const ServerConfig = z.strictObject({
     "leave it out for none",
   ).default([]),
   copy: Copy,
-  /** Pods without a controller, or with an emptyDir, that may be lost when machines are emptied or pods restarted. */
+  /** Pods without a controller, or with an emptyDir, that may be lost when machines are drained or pods restarted. */
   acknowledge: ruled(
     z.array(PodRef),
     "a list of pods or owners of pods",
@@ -222,12 +211,7 @@ export const ServerConfig = z.strictObject({
   ).default([]),
   drain: Drain.omit({ acknowledge: true }).prefault({}),
   keep: Keep,
-  /** A snapshot older than this is not fresh. */
-  maxSnapshotAgeMinutes: ruled(
-    z.number().positive().max(LONGEST_AGE_MINUTES),
-    `minutes, above 0 and at most ${LONGEST_AGE_MINUTES}`,
-    "give a number of minutes",
-  ).default(30),
+  maxSnapshotAgeMinutes: MaxSnapshotAge,
   verify: Verify.prefault({}),
 });
 export type ServerConfig = z.output<typeof ServerConfig>;

@@ -1,19 +1,27 @@
-/** The skew template that the config names: read, parsed, judged. Used at preview to refuse it early, and by the command that fills it in. */
+/** Reads and validates the configured skew template. Used by the preview, to fail early, and by the command that fills it in. */
 import { readFileSync } from "node:fs";
 import { parse as parseYaml } from "yaml";
-import type { Finding } from "../analysis/finding.ts";
+import { errorText } from "../analysis/support/text.ts";
+import { defineRule, type Finding } from "../analysis/finding.ts";
 import { fillSkewTemplate, type SkewDocument } from "../analysis/artefacts/skew-template.ts";
 import { SKEW_ANSWER_KEYS } from "../analysis/versions/skew.ts";
 import { formatMinor, minorOf } from "../analysis/versions/versions.ts";
 import { expandHome } from "../cluster/connect.ts";
+
+const SKEW_TEMPLATE = defineRule({
+  code: "SKEW-TEMPLATE",
+  severity: "refuse",
+  rule: "the skew template must be a readable YAML document with `apiserver` and `answers`",
+  repair: "correct the path or the document, or remove the setting to generate a template for this cluster",
+});
 
 export type TemplateResult =
   | { readonly ok: true; readonly document: SkewDocument }
   | { readonly ok: false; readonly findings: readonly Finding[] };
 
 /**
- * @param file  path of the template; undefined: one for this API server
- * @param serverVersion  of the live API server, e.g. `v1.34.4`
+ * @param file  path of the template; if undefined, a template is generated for this API server
+ * @param serverVersion  the version of the live API server, e.g. `v1.34.4`
  */
 export function answerTemplate(file: string | undefined, serverVersion: string): TemplateResult {
   if (file === undefined) {
@@ -25,20 +33,10 @@ export function answerTemplate(file: string | undefined, serverVersion: string):
     parsed = parseYaml(readFileSync(expandHome(file), "utf8"));
   } catch (error) {
     const why =
-      (error as NodeJS.ErrnoException).code === "ENOENT" ? "there is no such file" : (error as Error).message;
+      (error as NodeJS.ErrnoException).code === "ENOENT" ? "there is no such file" : errorText(error);
     return {
       ok: false,
-      findings: [
-        {
-          code: "SKEW-TEMPLATE",
-          severity: "refuse",
-          subject: "cluster-migration:upgrade.skewTemplate",
-          message: `'${file}' cannot be read: ${why}`,
-          rule: "a YAML document with `apiserver` and `answers`",
-          repair:
-            "correct the path or the document, or leave the setting out: a template is then made for this cluster",
-        },
-      ],
+      findings: [SKEW_TEMPLATE("cluster-migration:upgrade.skewTemplate", `'${file}' cannot be read: ${why}`)],
     };
   }
   const filled = fillSkewTemplate(parsed);

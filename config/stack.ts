@@ -1,23 +1,31 @@
 /** The whole config of a stack: which plan, which stage, which cluster, and the plan's own settings. */
 import { z } from "zod";
-import { blocks, type Finding } from "../analysis/finding.ts";
+import { blocks, defineRule, type Finding } from "../analysis/finding.ts";
+import { parseJson } from "../analysis/support/json.ts";
 import { show } from "../analysis/support/show.ts";
 import { SERVER_RULES } from "../analysis/server/config-findings.ts";
 import { vpcConfigRules } from "../analysis/vpc/config-findings.ts";
 import { PolicySettings } from "./policies.ts";
-import { parseStrict, unknownKey } from "./problems.ts";
+import { CONFIG_MISSING, CONFIG_UNKNOWN_KEY, CONFIG_VALUE, parseStrict, unknownKey } from "./problems.ts";
 import { FilePath, ruled } from "./scalars.ts";
 import { ServerConfig } from "./server.ts";
-import { judgeSound } from "./sound.ts";
+import { partialConfigFindings } from "./partial.ts";
 import { UpgradeConfig } from "./upgrade.ts";
 import { VpcConfig } from "./vpc.ts";
 
-/** The settings of each plan are under the key of its name. */
+const CONFIG_SECRET = defineRule({
+  code: "CONFIG-SECRET",
+  severity: "refuse",
+  rule: "no setting may be a secret, because previews, the stack's state and evidence show settings in plain text",
+  repair: "name a file that holds the secret (as for kubeconfig and keys), and set the rest without --secret",
+});
+
+/** Each plan's settings are under the key with the plan's name. */
 const PLANS = ["server", "upgrade", "vpc"] as const;
 export type PlanName = (typeof PLANS)[number];
 
 const Cluster = z.strictObject({
-  /** How people call it. Also the Kubernetes provider's cluster identifier, so that a moved endpoint replaces nothing. */
+  /** The cluster's name. It is also the Kubernetes provider's cluster identifier, so that a moved endpoint replaces nothing. */
   name: ruled(
     z.string().regex(/^[a-z0-9]([a-z0-9-]*[a-z0-9])?$/),
     "a short name of a-z, 0-9 and '-'",
@@ -26,7 +34,7 @@ const Cluster = z.strictObject({
   kubeconfig: FilePath,
   context: ruled(
     z.string().min(1),
-    "the name of a context in the kubeconfig: never the current one by chance",
+    "the name of a context in the kubeconfig; the current context is never used implicitly",
     "see `kubectl config get-contexts -o name`",
   ),
 });
@@ -42,7 +50,7 @@ const Common = z.strictObject({
   cluster: Cluster,
   /** Where artefacts and evidence go. */
   out: FilePath.default("out"),
-  /** Of the policy pack, which reads them itself. */
+  /** The policy pack reads these settings itself. */
   policies: PolicySettings.optional(),
   server: ServerConfig.optional(),
   upgrade: UpgradeConfig.optional(),
@@ -77,14 +85,14 @@ export type ParsedConfig =
   | { readonly ok: true; readonly config: StackConfig }
   | { readonly ok: false; readonly problems: readonly Finding[] };
 
-/** Keys whose value is an object: the engine hands them over as JSON. */
+/** Keys whose value is an object. The engine passes them as JSON. */
 const OBJECTS: ReadonlySet<string> = new Set(["cluster", "policies", ...PLANS]);
 
 /**
- * Parses the stack's config as the engine hands it over.
+ * Parses the stack's config in the form that the engine passes it.
  * @param raw   all config of the stack, `namespace:key` to text (objects as JSON)
  * @param namespace  the project's name; other namespaces belong to providers and are left alone
- * @param secrets  full keys of what is encrypted: it is refused, and never shown
+ * @param secrets  full keys of the encrypted values, which are refused and never shown
  */
 export function parseStackConfig(
   raw: Readonly<Record<string, string>>,
@@ -99,11 +107,12 @@ export function parseStackConfig(
     const key = fullKey.slice(colon + 1);
     if (!Object.hasOwn(Common.shape, key))
       problems.push(setWithoutPath(fullKey, key) ?? unknownKey(fullKey, key, Object.keys(Common.shape)));
-    else if (secrets.includes(fullKey)) problems.push(isSecret(fullKey));
+    else if (secrets.includes(fullKey))
+      problems.push(CONFIG_SECRET(fullKey, "is encrypted, or a part of it is"));
     else if (OBJECTS.has(key)) {
-      const value = parseJson(text);
-      if (value === undefined) problems.push(notAnObject(fullKey, text));
-      else input[key] = value;
+      const json = parseJson(text);
+      if (json.ok) input[key] = json.value;
+      else problems.push(notAnObject(fullKey, text));
     } else input[key] = text;
   }
   const broken = new Set(problems.map((problem) => problem.subject));
@@ -115,32 +124,30 @@ export function parseStackConfig(
         .filter((problem) => !broken.has(problem.subject)),
     );
   }
-  // The plan's own settings are needed even where something else is wrong: all problems at once.
+  // Report missing plan settings together with any other problems.
   const plan = PLANS.find((name) => name === input["plan"]);
   if (plan !== undefined && input[plan] === undefined && !broken.has(`${namespace}:${plan}`)) {
     const [given, ...more] = PLANS.filter((name) => input[name] !== undefined);
     const meant =
       given === undefined || more.length > 0
         ? ""
-        : `did you mean plan '${given}', whose are there? Otherwise `;
-    problems.push({
-      code: "CONFIG-MISSING",
-      severity: "refuse",
-      subject: `${namespace}:${plan}`,
-      message: "is not given",
-      rule: "the settings of the plan that the stack names",
-      repair: `${meant}see docs/${plan}.md for a complete example`,
-    });
+        : `did you mean plan '${given}', whose settings are present? Otherwise `;
+    problems.push(
+      CONFIG_MISSING(`${namespace}:${plan}`, "is not set", {
+        rule: "the settings of the plan that the stack names",
+        repair: `${meant}see docs/${plan}.md for a complete example`,
+      }),
+    );
   }
   if (problems.length > 0 || !parsed.ok) {
-    // Where nothing is wrong here the plan judges them itself, and tells what is a warning only.
-    const joined =
+    // For a well-formed config, the plan applies these rules itself and also reports their warnings.
+    const acrossSettings =
       plan === "vpc"
-        ? judgeSound(VpcConfig, input[plan], vpcConfigRules())
+        ? partialConfigFindings(VpcConfig, input[plan], vpcConfigRules())
         : plan === "server"
-          ? judgeSound(ServerConfig, input[plan], SERVER_RULES)
+          ? partialConfigFindings(ServerConfig, input[plan], SERVER_RULES)
           : [];
-    return { ok: false, problems: [...problems, ...joined.filter(blocks)] };
+    return { ok: false, problems: [...problems, ...acrossSettings.filter(blocks)] };
   }
   const { server, upgrade, vpc, ...common } = parsed.value;
   if (common.plan === "server" && server !== undefined)
@@ -152,48 +159,19 @@ export function parseStackConfig(
   return { ok: false, problems };
 }
 
-/** `pulumi config set upgrade.target …`: the dot is a part of the name then. */
+/** Detects `pulumi config set upgrade.target …` without `--path`, which makes the dot part of the key. */
 function setWithoutPath(subject: string, key: string): Finding | null {
   const [group = ""] = key.split(/[.[]/);
   if (group === key || !OBJECTS.has(group)) return null;
-  return {
-    code: "CONFIG-UNKNOWN-KEY",
-    severity: "refuse",
-    subject,
-    message: `is a setting of its own, and no part of '${group}'`,
-    rule: "`pulumi config set` puts a value into a group with --path only",
+  return CONFIG_UNKNOWN_KEY(subject, `is a top-level key, not part of '${group}'`, {
+    rule: "`pulumi config set` needs --path to set a value inside a group",
     repair: `pulumi config rm '${key}', then pulumi config set --path '${key}' …`,
-  };
-}
-
-/** Commands get their settings in plain, so that preview and review can show them: no place for a secret. */
-function isSecret(subject: string): Finding {
-  return {
-    code: "CONFIG-SECRET",
-    severity: "refuse",
-    subject,
-    message: "is encrypted, or a part of it is",
-    rule: "settings are shown in previews, the stack's state and evidence, in plain: none of them may be a secret",
-    repair:
-      "name a file that holds the secret (as for kubeconfig and keys), and set the rest without --secret",
-  };
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text) as unknown;
-  } catch {
-    return undefined;
-  }
+  });
 }
 
 function notAnObject(subject: string, text: string): Finding {
-  return {
-    code: "CONFIG-VALUE",
-    severity: "refuse",
-    subject,
-    message: `${show(text)} is not an object`,
+  return CONFIG_VALUE(subject, `${show(text)} is not an object`, {
     rule: "a group of settings",
-    repair: `set its parts: pulumi config set --path '${subject.slice(subject.indexOf(":") + 1)}.NAME' VALUE`,
-  };
+    repair: `set its keys: pulumi config set --path '${subject.slice(subject.indexOf(":") + 1)}.NAME' VALUE`,
+  });
 }

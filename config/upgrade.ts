@@ -3,7 +3,7 @@ import { z } from "zod";
 import { count, Drain, Etcd, Verify } from "./parts.ts";
 import { Argv, DnsLabel, FilePath, KubeadmVersion, NodeName, ruled, Seconds } from "./scalars.ts";
 
-/** The rehearsed drain of one node: what stands on it, and how much of it must keep serving. */
+/** A practice drain of one node, with a test workload and its PodDisruptionBudget. */
 const Drill = z
   .strictObject({
     node: NodeName,
@@ -12,7 +12,7 @@ const Drill = z
     image: ruled(
       z.string().min(1),
       "a container image reference",
-      "give an image that the cluster can pull, by digest where you can",
+      "give an image that the cluster can pull, preferably by digest",
     ).default("registry.k8s.io/pause:3.10"),
     replicas: count("a whole number of replicas").default(3),
     minAvailable: count("a whole number of pods that must stay available").default(2),
@@ -20,11 +20,11 @@ const Drill = z
   .refine((drill) => drill.minAvailable < drill.replicas, {
     path: ["minAvailable"],
     error:
-      "minAvailable must be below replicas: otherwise the budget allows no eviction, and a drain never ends",
+      "minAvailable must be below replicas; otherwise the PodDisruptionBudget allows no eviction and a drain never ends",
     params: { repair: "lower minAvailable, or raise replicas" },
   });
 
-/** Which node is upgraded when; default: the first control-plane node, a quarter of the others, the rest. */
+/** The upgrade order. Default: the first control-plane node, then a quarter of the other nodes, then the rest. */
 const Rollout = z.strictObject({
   canary: NodeName.optional(),
   /** Nodes of batch1, batch2, …, by name. */
@@ -39,11 +39,11 @@ const Rollout = z.strictObject({
     "a list of batches, each a list of nodes",
     'write them as [["node-1", "node-2"], ["node-3"]]',
   ).optional(),
-  /** Or their number only. */
+  /** The number of nodes in each batch, as an alternative to `batches`. */
   batchSizes: ruled(
     z.array(count("a whole number of nodes")),
-    "a list of the batches' numbers of nodes",
-    "write them as [5, 20]; a last batch takes what is left over",
+    "a list of batch sizes",
+    "write them as [5, 20]; a final batch takes the remaining nodes",
   ).optional(),
 });
 
@@ -73,12 +73,11 @@ export const KubeadmFlags = z.strictObject({ plan: flags(), apply: flags(), node
 
 /** How a command reaches a node, and how packages are installed there. `{node}`, `{version}`, `{package}` are filled in. */
 const Machine = z.strictObject({
-  /** Without the node's name every command would reach one and the same machine. */
   exec: ruled(
     Argv.refine((argv) => argv.some((part) => part.includes("{node}")), {
-      error: "{node} stands where the machine is named: without it every command reaches the same one",
+      error: "the arguments must contain {node}; without it every command reaches the same machine",
     }),
-    "a list of arguments, run as they are, by no shell, with {node} where the machine is named",
+    "a list of arguments, run without a shell, with {node} for the machine's name",
     'write it as ["ssh", "{node}", "sudo"]',
   ),
   installKubeadm: commands().default([
@@ -94,16 +93,16 @@ const Machine = z.strictObject({
     ["systemctl", "restart", "kubelet"],
   ]),
   kubeadmFlags: KubeadmFlags.optional(),
-  /** Limit for one command on one machine. */
+  /** Timeout for one command on one machine. */
   timeoutSeconds: Seconds.default(900),
 });
 
 export const UpgradeConfig = z.strictObject({
   target: KubeadmVersion,
-  /** The order in which control-plane nodes are upgraded; default: those that carry the role label, by name. */
+  /** The order in which control-plane nodes are upgraded; default: the nodes with the role label, sorted by name. */
   controlPlane: ruled(
     z.array(NodeName).min(1),
-    "a list of the control plane's nodes, in the order of their upgrade, at least one",
+    "a list of the control-plane nodes in upgrade order, at least one",
     'write it as ["node-0", "node-1"], or leave it out',
   ).optional(),
   drill: Drill,
@@ -118,7 +117,7 @@ export const UpgradeConfig = z.strictObject({
     ).optional(),
   }),
   machine: Machine,
-  /** The document whose `answers` become skew.yaml; default: one made for the live API server's minor. */
+  /** The document whose `answers` become skew.yaml; default: generated for the live API server's minor version. */
   skewTemplate: FilePath.optional(),
   verify: Verify.prefault({}),
 });

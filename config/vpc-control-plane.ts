@@ -1,11 +1,12 @@
-/** Settings of the control plane in plan `vpc`: how new workers reach it, and how it moves itself. */
+/** Settings of the control plane in plan `vpc`: how new workers reach it, and how it moves. */
 import { z } from "zod";
 import { Cidr, DnsLabel, FilePath, ruled } from "./scalars.ts";
 import {
   AwsName,
   DeregistrationDelay,
-  domainName,
+  ClientCidrs,
   HEALTH_CHECK,
+  hostName,
   Image,
   InstanceType,
   MaxCutConnections,
@@ -18,19 +19,15 @@ import {
   ZoneId,
 } from "./vpc-scalars.ts";
 
-/** One etcd member and one API server, on one machine or on one each: Auto Scaling groups of one instance. */
+/** One etcd member and one API server, on a shared machine or on two. Each machine is an Auto Scaling group of one instance. */
 const Member = z.strictObject({
-  name: ruled(
-    DnsLabel,
-    "a short name of its own, such as a",
-    "name the member: its stage is called after it",
-  ),
+  name: ruled(DnsLabel, "a short, unique name, such as a", "name the member; its stage is named after it"),
   zone: Zone,
-  /** Of the Auto Scaling group and its launch template. */
+  /** Name of the Auto Scaling group and its launch template. */
   group: AwsName,
-  /** The same of etcd's machine, where it has one of its own. Then `group` is that of the API server's. */
+  /** The group of etcd's machine, if etcd runs separately. `group` is then the API server's group. */
   etcdGroup: AwsName.optional(),
-  /** With etcd's data; it belongs to the zone and follows the member into the other VPC. */
+  /** The volume with etcd's data. It belongs to the zone, so it can follow the member into the new VPC. */
   volume: ruled(
     z.string().regex(/^vol-[0-9a-f]{8,17}$/),
     "the id of an EBS volume",
@@ -43,38 +40,25 @@ const Member = z.strictObject({
 /** The name by which clients outside of the cluster reach the API server, and the load balancer behind it. */
 const ApiEndpoint = z.strictObject({
   names: ruled(
-    z
-      .array(
-        ruled(
-          domainName(""),
-          "a domain name in lower case, without a final dot",
-          "write it as api.example.com",
-        ),
-      )
-      .min(1),
+    z.array(hostName("api.example.com")).min(1),
     "a list of names, at least one",
     'write it as ["api.example.com"]',
   ),
-  /** Of the hosted zone and its apex; default: those of `vpc.dns`. */
+  /** The hosted zone's id and apex. Both default to the values in `vpc.dns`. */
   zoneId: ZoneId.optional(),
-  zone: ruled(
-    domainName(""),
-    "a domain name in lower case, without a final dot",
-    "write it as example.com",
-  ).optional(),
+  zone: hostName("example.com").optional(),
   ttlSeconds: Ttl.default(60),
   loadBalancer: AwsName,
   targetGroup: AwsName,
   listenerPort: Port.default(6_443),
   internal: YesNo.default(true),
-  /** Ranges besides the two VPCs' own from which clients come: a network load balancer hands on their addresses. */
-  admits: ruled(z.array(Cidr), "a list of address ranges", 'write it as ["10.0.0.0/8"]').default([]),
+  admits: ClientCidrs,
   healthCheck: z
     .strictObject({
       protocol: ruled(
         z.enum(["TCP", "HTTPS"]),
         "TCP or HTTPS",
-        "HTTPS asks the API server itself, such as for /readyz",
+        "use HTTPS to query the API server itself, for example /readyz",
       ).default("TCP"),
       ...HEALTH_CHECK,
     })
@@ -85,15 +69,15 @@ const ApiEndpoint = z.strictObject({
 });
 
 const Move = z.strictObject({
-  /** Of the security group that is made in the new VPC. A name counts within its VPC. */
+  /** Name of the security group to create in the new VPC. It needs to be unique only within that VPC. */
   securityGroup: AwsName,
-  /** It belongs to no VPC and is made by nobody here. */
+  /** An existing instance profile. It belongs to no VPC, so the program does not create a new one. */
   instanceProfile: AwsName,
   image: Image,
   instanceType: InstanceType,
   /** Template of the machines' user data, with {cluster}, {member}, {volume}. */
   userData: FilePath.optional(),
-  /** What is different about machines with nothing but etcd. */
+  /** Overrides for machines that run only etcd. */
   etcd: z
     .strictObject({
       image: Image.optional(),
@@ -104,24 +88,24 @@ const Move = z.strictObject({
   tags: Tags.default({}),
   members: ruled(
     z.array(Member).min(3),
-    "a list of members, at least 3: fewer cannot lose one for a moment",
-    "describe each machine of the control plane, in the order in which they shall move",
+    "a list of members, at least 3; with fewer, etcd loses quorum while a member moves",
+    "describe each machine of the control plane, in the order in which they should move",
   ),
   api: ApiEndpoint,
 });
 
 export const ControlPlane = z.strictObject({
-  /** Of its machines. It and the new workers' group admit each other. */
+  /** The control plane's security group. It and the new workers' group allow traffic from each other. */
   securityGroup: ruled(
     z.string().regex(/^sg-[0-9a-f]{8,17}$/),
     "the id of a security group",
     "such as sg-0123456789abcdef0; see `aws ec2 describe-instances` of a control-plane machine",
   ).optional(),
-  /** Of the API server on its machines: open to the new VPC's ranges, for calls through a load balancer. */
+  /** The API server's port on its machines. It is opened to the new VPC's CIDRs for calls through a load balancer. */
   apiPort: Port.default(6_443),
-  /** Of its machines, where there is no group to name: new workers admit them to every port. */
-  cidrs: ruled(z.array(Cidr), "a list of address ranges", 'write it as ["10.20.10.0/24"]').default([]),
-  /** Absent: it stays in the old VPC, and new workers and it reach each other over the peering. */
+  /** The control plane's CIDRs, if no security group can be named. New workers allow them on every port. */
+  cidrs: ruled(z.array(Cidr), "a list of CIDRs", 'write it as ["10.20.10.0/24"]').default([]),
+  /** If this is not set, the control plane stays in the old VPC and talks to the new workers over the peering. */
   move: Move.optional(),
 });
 

@@ -1,17 +1,17 @@
-/** Scalars of AWS and DNS that the settings of plan `vpc` are made of. */
+/** AWS and DNS scalars for the plans `vpc` and `server`. */
 import { z } from "zod";
-import { ruled } from "./scalars.ts";
+import { Cidr, ruled } from "./scalars.ts";
 
-/** Its limits depend on its kind: analysis/vpc/name-limits.ts. */
+/** The limits depend on the resource type; see analysis/vpc/name-limits.ts. */
 export const AwsName = ruled(
   z.string().min(1),
-  "a name as AWS has it, without the suffix",
+  "the resource's name in AWS, without the suffix",
   "write it exactly as the AWS console or `aws … describe-…` shows it",
 );
 
 export const YesNo = ruled(z.boolean(), "true or false, without quotes", "give true or false");
 
-/** On what AWS has; EC2 user guide, "Tag your Amazon EC2 resources": restrictions. */
+/** Source: EC2 user guide, "Tag your Amazon EC2 resources": restrictions. */
 export const Tags = ruled(
   z.record(
     ruled(
@@ -21,15 +21,15 @@ export const Tags = ruled(
     ),
     ruled(
       z.string().regex(/^[\p{L}\p{N} _.:/=+@-]{0,256}$/u),
-      "a tag's value, as a text: at most 256 letters, digits, spaces and _.:/=+@-",
+      "a tag's value, as a string: at most 256 letters, digits, spaces and _.:/=+@-",
       'write it in quotes, such as "true"',
     ),
   ),
-  "a group of tags, each with its value as a text",
+  "a map of tags with string values",
   'write it as { k8s.io/cluster-autoscaler/enabled: "true" }',
 );
 
-/** Two letters, but for the European Sovereign Cloud: `eusc-de-east-1` (@aws-sdk, its list of regions). */
+/** The prefix has two letters, except in the European Sovereign Cloud: `eusc-de-east-1` (@aws-sdk, its list of regions). */
 export const Region = ruled(
   z.string().regex(/^[a-z]{2,4}(-[a-z]+)+-\d$/),
   "a region",
@@ -44,17 +44,32 @@ export const Zone = ruled(
 
 export const Port = ruled(z.number().int().min(1).max(65_535), "a port", "give a number from 1 to 65535");
 
-/** Labels of at most 63 characters, all in all at most 253 (RFC 1035, 2.3.4); Route 53 gives names in lower case. No address: the last label has a letter. */
+/**
+ * At most 63 characters per label and 253 in total (RFC 1035, 2.3.4), in lower case as Route 53 returns names.
+ * The last label must not be a number, which excludes IP addresses.
+ */
 export const domainName = (start: string) =>
   z
     .string()
     .max(253)
     .regex(new RegExp(`^${start}([a-z0-9_-]{1,63}\\.)+(?!\\d+$)[a-z0-9-]{1,63}$`));
 
+export const hostName = (example: string) =>
+  ruled(domainName(""), "a domain name in lower case, without a final dot", `write it as ${example}`);
+
+export const Resolvers = ruled(
+  z.array(ruled(z.string().regex(/^[^\s:]+:\d{1,5}$/), "a resolver as host:port", "such as 10.0.0.2:53")),
+  "a list of resolvers",
+  'write it as ["10.0.0.2:53"]',
+).default([]);
+
+/** The CIDRs of clients outside the two VPCs. They must be allowed, because a network load balancer preserves client addresses. */
+export const ClientCidrs = ruled(z.array(Cidr), "a list of CIDRs", 'write it as ["10.0.0.0/8"]').default([]);
+
 export const ZoneId = ruled(
   z.string().regex(/^[A-Z0-9]{1,32}$/),
   "a hosted zone id, such as Z0123456789ABCDEFGHIJ",
-  "write what `aws route53 list-hosted-zones` shows behind /hostedzone/",
+  "write what `aws route53 list-hosted-zones` shows after /hostedzone/",
 );
 
 export const Ttl = ruled(z.number().int().min(1).max(86_400), "seconds, 1 to 86400", "give the record's TTL");
@@ -71,7 +86,7 @@ export const InstanceType = ruled(
   "such as m6i.xlarge",
 );
 
-/** How often a target group looks at its targets, and when it believes what it sees. */
+/** The health check settings that all target groups share. */
 export const HEALTH_CHECK = {
   path: ruled(z.string().startsWith("/"), "a path", "such as /healthz").optional(),
   intervalSeconds: ruled(
@@ -85,7 +100,7 @@ export const HEALTH_CHECK = {
   ),
 };
 
-/** How long an open connection to a target that was deregistered may go on. */
+/** How long connections to a deregistered target may stay open. */
 export const DeregistrationDelay = ruled(
   z.number().int().min(0).max(3_600),
   "seconds, 0 to 3600",
@@ -102,9 +117,9 @@ export const NEW_BALANCER = {
   ).optional(),
 };
 
-/** Open connections through an old load balancer that may be cut when it goes out of use. */
+/** How many open connections may be cut when an old load balancer is retired. */
 export const MaxCutConnections = ruled(
   z.number().int().min(0).max(1_000_000),
   "a whole number of connections, 0 or more",
-  "leave it out unless strangers keep the old load balancer busy",
+  "leave it out unless unknown clients keep the old load balancer busy",
 ).default(0);

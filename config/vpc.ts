@@ -1,19 +1,22 @@
-/** Settings of the plan `vpc`. Rules that join several of them (overlaps, names with the suffix) are in analysis/vpc/. */
+/** Settings of the plan `vpc`. Rules that span several of them (overlaps, names with the suffix) are in analysis/vpc/. */
 import { z } from "zod";
 import { count, Drain, Etcd, Verify } from "./parts.ts";
 import { Cidr, DnsLabel, FilePath, LabelKey, LabelValue, ruled, webUrl } from "./scalars.ts";
 import { ControlPlane } from "./vpc-control-plane.ts";
 import {
   AwsName,
+  ClientCidrs,
   DeregistrationDelay,
   domainName,
   HEALTH_CHECK,
+  hostName,
   Image,
   InstanceType,
   MaxCutConnections,
   NEW_BALANCER,
   Port,
   Region,
+  Resolvers,
   Tags,
   Ttl,
   YesNo,
@@ -21,32 +24,32 @@ import {
   ZoneId,
 } from "./vpc-scalars.ts";
 
-/** Labels of nodes. */
+/** Node labels. */
 const Labels = ruled(
   z.record(LabelKey, LabelValue),
-  "a group of labels, each with its value as a text",
+  "a map of labels with string values",
   'write it as { team: "shop" }',
 );
 
 const Subnets = z.strictObject({
-  /** Where workers are, and an internal load balancer. */
+  /** The subnet for workers and for an internal load balancer. */
   private: Cidr,
-  /** Where an internet-facing load balancer is. */
+  /** The subnet for an internet-facing load balancer. */
   public: Cidr.optional(),
 });
 
 /** One of the two VPCs. */
-const Place = z.strictObject({
+const Network = z.strictObject({
   /** Its tag `Name`, by which commands find it. */
   name: AwsName,
-  /** The first is the VPC's own range, the others are secondary ones. */
-  cidrs: ruled(z.array(Cidr).min(1), "a list of address ranges", 'write it as ["10.1.0.0/16"]'),
+  /** The first CIDR is the VPC's primary one; the others are secondary. */
+  cidrs: ruled(z.array(Cidr).min(1), "a list of CIDRs", 'write it as ["10.1.0.0/16"]'),
   zones: ruled(
     z.record(Zone, Subnets).refine((zones) => Object.keys(zones).length > 0, "at least one zone"),
-    "availability zone to its subnets",
+    "a map from availability zone to its subnets",
     'write it as { eu-central-1a: { private: "10.1.0.0/19" } }',
   ),
-  /** A NAT gateway in each zone, in its public subnet: the private subnets' way out. */
+  /** Whether each zone's public subnet has a NAT gateway for outbound traffic from the private subnet. */
   natGateways: YesNo.default(false),
 });
 
@@ -67,10 +70,10 @@ const Instances = ruled(
 const DiskGiB = ruled(
   z.number().int().min(1).max(16_384),
   "a whole number of GiB",
-  "give at least as much as the image has",
+  "give at least the size of the image",
 );
 
-/** Of one Auto Scaling group: a pool has one in each zone for each purchase option. */
+/** The size of one Auto Scaling group. A pool has one group per zone and purchase option. */
 const Size = z.strictObject({ min: Instances, desired: Instances, max: Instances });
 
 export const PURCHASES = ["on-demand", "spot"] as const;
@@ -78,7 +81,7 @@ export const PURCHASES = ["on-demand", "spot"] as const;
 const Pool = z.strictObject({
   name: ruled(
     DnsLabel,
-    "a short name of its own: at most 63 of a-z, 0-9 and '-', with a letter or digit at both ends",
+    "a short, unique name: at most 63 of a-z, 0-9 and '-', with a letter or digit at both ends",
     "name the pool",
   ),
   instanceTypes: ruled(
@@ -88,10 +91,10 @@ const Pool = z.strictObject({
   ),
   purchase: ruled(
     z.array(ruled(z.enum(PURCHASES), "on-demand or spot", "write one of the two")).min(1),
-    "on-demand, spot, or both: each is a group of its own",
+    "on-demand, spot, or both; each gets a separate Auto Scaling group",
     'write it as ["on-demand", "spot"]',
   ).default(["on-demand"]),
-  /** Default: every zone of the place. */
+  /** Default: every zone of the VPC. */
   zones: ruled(z.array(Zone).min(1), "a list of availability zones", "leave it out for all zones").optional(),
   size: Size,
   labels: Labels.default({}),
@@ -100,16 +103,19 @@ const Pool = z.strictObject({
     "a list of taints",
     'write it as [{ key: spot, value: "true", effect: NoSchedule }]',
   ).default([]),
-  /** Besides `workers.tags`. */
+  /** Added to `workers.tags`. */
   tags: Tags.default({}),
-  /** In the place of `workers.diskGiB`. */
+  /** Overrides `workers.diskGiB`. */
   diskGiB: DiskGiB.optional(),
   /** Its instances are targets of the ingress load balancer. */
   ingress: YesNo.default(false),
 });
 
-/** IAM user guide, "IAM JSON policy elements: Version". Without quotes it is a date for YAML, and the engine adds the time of day. */
-const inItsVersion = (document: Readonly<Record<string, unknown>>): Record<string, unknown> => {
+/**
+ * YAML reads an unquoted `Version` as a date, and the engine appends the time of day, which IAM does not accept.
+ * Source: IAM user guide, "IAM JSON policy elements: Version".
+ */
+const withPlainVersion = (document: Readonly<Record<string, unknown>>): Record<string, unknown> => {
   const { Version: version } = document;
   return typeof version === "string"
     ? { ...document, Version: version.replace(/ 00:00:00 \+0000 UTC$/, "") }
@@ -117,12 +123,12 @@ const inItsVersion = (document: Readonly<Record<string, unknown>>): Record<strin
 };
 
 const PolicyDocument = ruled(
-  z.looseObject({}).overwrite(inItsVersion),
-  "a policy's document, as a group and not as a text",
+  z.looseObject({}).overwrite(withPlainVersion),
+  "a policy document, as an object and not as a string",
   'write it as { Version: "2012-10-17", Statement: […] }',
 );
 
-/** What all workers share. */
+/** Settings that all workers share. */
 const Workers = z.strictObject({
   securityGroup: AwsName,
   role: AwsName,
@@ -140,23 +146,23 @@ const Workers = z.strictObject({
   ).default([]),
   inlinePolicies: ruled(
     z.record(AwsName, PolicyDocument),
-    "a group of policies: name to document",
+    "a map from policy name to document",
     "see `aws iam get-role-policy`",
   ).default({}),
   image: Image,
-  /** Root volume of the instances. Default: as the image has it. */
+  /** Size of the instances' root volume. Default: the image's size. */
   diskGiB: DiskGiB.optional(),
-  /** Under which name the image has it. */
+  /** The image's root device name. */
   rootDevice: ruled(
     z.string().regex(/^\/dev\/[a-z0-9]+$/),
     "a device, such as /dev/xvda",
     "see RootDeviceName in `aws ec2 describe-images`",
   ).default("/dev/xvda"),
-  /** On every Auto Scaling group that is made and all that it starts: others find them by these. */
+  /** Tags for every new Auto Scaling group and everything that it launches. Other tools find them by these tags. */
   tags: Tags.default({}),
   /** Template of the instances' user data, with {cluster}, {pool}, {labels}, {taints}. */
   userData: FilePath.optional(),
-  /** Of Auto Scaling groups and launch templates. In the new place the suffix comes after it. */
+  /** Name pattern of Auto Scaling groups and launch templates. The suffix is appended in the new VPC. */
   groupName: ruled(
     z
       .string()
@@ -170,7 +176,7 @@ const Workers = z.strictObject({
           error: "placeholders are {cluster}, {pool}, {zone} and {purchase}",
         },
       ),
-    "a pattern that gives each group a name of its own",
+    "a pattern that gives each group a unique name",
     'write it as "{cluster}-{pool}-{zone}-{purchase}"',
   ).default("{cluster}-{pool}-{zone}-{purchase}"),
 });
@@ -179,7 +185,7 @@ const HealthCheck = z.strictObject({
   protocol: ruled(z.enum(["TCP", "HTTP"]), "TCP or HTTP", "TCP works with both traffic policies").default(
     "TCP",
   ),
-  /** The NodePort itself when left out: it answers with both traffic policies, a healthCheckNodePort only with Local. */
+  /** Default: the NodePort, which responds under both traffic policies. A healthCheckNodePort responds only under Local. */
   port: Port.optional(),
   ...HEALTH_CHECK,
 });
@@ -192,12 +198,14 @@ const Ingress = z.strictObject({
   listenerPort: Port.default(80),
   loadBalancer: AwsName,
   targetGroup: AwsName,
-  /** Internet-facing needs public subnets. */
+  /** An internet-facing load balancer needs public subnets. */
   internal: YesNo.default(true),
-  /** Ranges besides the two VPCs' own from which clients come: a network load balancer hands on their addresses. */
-  admits: ruled(z.array(Cidr), "a list of address ranges", 'write it as ["10.0.0.0/8"]').default([]),
+  admits: ClientCidrs,
   healthCheck: HealthCheck.prefault({}),
-  /** Both are attributes of the old target group that the new ones get from here alone. Left out: as it is; new ones have AWS's default, yes. */
+  /**
+   * New target groups take these two attributes only from the config, not from the old target group.
+   * Without `preserveClientIp`, the old target group keeps its value and new ones get AWS's default, true.
+   */
   preserveClientIp: YesNo.optional(),
   proxyProtocol: YesNo.default(false),
   deregistrationDelaySeconds: DeregistrationDelay,
@@ -208,12 +216,8 @@ const Ingress = z.strictObject({
 const Dns = z.strictObject({
   zoneId: ZoneId,
   /** Apex of the zone, without a final dot. */
-  zone: ruled(
-    domainName(""),
-    "a domain name in lower case, without a final dot",
-    "write it as apps.example.com",
-  ),
-  /** Names in front of the ingress. */
+  zone: hostName("apps.example.com"),
+  /** The DNS names that point to the ingress. */
   names: ruled(
     z
       .array(
@@ -228,55 +232,55 @@ const Dns = z.strictObject({
     'write it as ["*.apps.example.com"]',
   ),
   ttlSeconds: Ttl.default(60),
-  /** `host:port` of resolvers whose answers count; default: the zone's own name servers by the system's resolver. */
-  resolvers: ruled(
-    z.array(ruled(z.string().regex(/^[^\s:]+:\d{1,5}$/), "a resolver as host:port", "such as 10.0.0.2:53")),
-    "a list of resolvers",
-    'write it as ["10.0.0.2:53"]',
-  ).default([]),
+  /** The resolvers to query. Default: the zone's name servers, found through the system's resolver. */
+  resolvers: Resolvers,
 });
 
-/** The clean-up: what carries the suffix gives way to what does not, and the old VPC goes. */
+/** The clean-up replaces resources that have the suffix with resources that do not, and deletes the old VPC. */
 const Finish = z.strictObject({
   oldNetwork: ruled(
     z.enum(["delete", "keep"]),
     "delete or keep",
-    "keep the old VPC while anything else lives in it",
+    "keep the old VPC while anything else still uses it",
   ).default("delete"),
-  /** False: workers with the suffix are left to empty over time; true: they are drained. */
+  /** Whether to drain the workers that have the suffix. Otherwise they empty over time. */
   evict: YesNo.default(false),
 });
 
 export const VpcConfig = z.strictObject({
   aws: z.strictObject({
     region: Region,
-    /** One endpoint for all services: a lab, or a gateway. Default: AWS's own. */
+    /** A custom endpoint for all services, such as a lab or a gateway. */
     endpoint: webUrl("all of AWS's APIs", "leave it out for AWS's own endpoints").optional(),
   }),
-  /** Value of the tag `KubernetesCluster` on all that belongs to the cluster. */
+  /** Value of the tag `KubernetesCluster` on all of the cluster's resources. */
   clusterTag: ruled(
-    // It is part of a security group's description, which takes no other characters and 255 of them.
+    // It is part of a security group's description, which allows only these characters, and at most 255.
     z.string().regex(/^[A-Za-z0-9 ._:/@+=-]{1,200}$/),
     "the value of the tag KubernetesCluster: 1 to 200 letters, digits, spaces and ._:/@+=-",
     "see `aws ec2 describe-instances`",
   ),
   pods: Cidr,
   services: Cidr,
-  /** The AWS VPC CNI: pods have addresses of their VPC. */
+  /** Pods get their addresses from the VPC, as with the AWS VPC CNI. */
   podsAreVpcAddresses: YesNo.default(false),
-  old: Place,
-  new: Place,
-  /** Appended to the name of everything made beside something of the same name. */
+  old: Network,
+  new: Network,
+  /** Appended to the name of every new resource that would otherwise have the same name as an old one. */
   suffix: ruled(
-    // Empty is refused with its reason, by the rules on names.
+    // The naming rules refuse an empty suffix and explain why.
     z.string().regex(/^(-[a-z0-9-]*[a-z0-9])?$/),
     "'-' and a short word of a-z, 0-9 and '-', which does not end with '-'",
     "write it as -migration",
   ).default("-migration"),
   peering: z
     .strictObject({
-      /** Of the new VPC where it is another: group references do not cross regions. */
-      newRegion: ruled(z.string().min(1), "a region", "leave it out: both VPCs are in one").optional(),
+      /** The new VPC's region, if it differs. Security-group references do not cross regions. */
+      newRegion: ruled(
+        z.string().min(1),
+        "a region",
+        "leave it out if both VPCs are in the same region",
+      ).optional(),
     })
     .prefault({}),
   controlPlane: ControlPlane.prefault({}),
@@ -284,7 +288,7 @@ export const VpcConfig = z.strictObject({
   pools: ruled(z.array(Pool).min(1), "a list of pools, at least one", "describe each pool of the cluster"),
   ingress: Ingress,
   dns: Dns,
-  // Defaults of each setting, not of the group: a group that is given in part keeps the rest.
+  // Each key has a default, so that a partly configured group keeps the remaining defaults.
   taint: Taint.extend({
     key: LabelKey.default("migration"),
     value: LabelValue.default("migration"),
@@ -292,21 +296,21 @@ export const VpcConfig = z.strictObject({
   }).prefault({}),
   drain: Drain.extend({
     maxNodesAtOnce: count("a whole number of nodes").default(20),
-    /** Only nodes that carry all of these; default: every worker of the old VPC. */
+    /** Drain only nodes that have all of these labels; default: every worker of the old VPC. */
     labels: Labels.default({}),
   }).prefault({}),
   etcd: Etcd,
-  /** Resource of this program (its Pulumi name) to the id of what exists already: adopted at baseline, not made. */
+  /** The ids of existing resources, by Pulumi name. Stage `baseline` imports them instead of creating them. */
   adopt: ruled(
     z.record(
       ruled(z.string().min(1), "a resource's name in this program", "see `pulumi preview`"),
-      ruled(z.string().min(1), "the id of what exists, as a text", "see `aws … describe-…`"),
+      ruled(z.string().min(1), "the id of an existing resource, as a string", "see `aws … describe-…`"),
     ),
-    "a group: name in this program to id",
+    "a map from Pulumi name to id",
     'write it as { network-prod-vpc: "vpc-0123456789abcdef0" }',
   ).default({}),
   verify: Verify.prefault({}),
-  /** Absent: suffix, peering and old VPC stay as they are after `retired`. */
+  /** If this is not set, the suffix, the peering and the old VPC remain after `retired`. */
   finish: Finish.optional(),
 });
 

@@ -1,4 +1,4 @@
-/** Declares the whole stack at its target stage: history, the stage that is entered or stood in, and the way back. */
+/** Declares the whole stack at its target stage: earlier stages as history, the target stage, and any stages being undone. */
 import * as kubernetes from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import type { World } from "../analysis/world.ts";
@@ -6,33 +6,40 @@ import type { StageRecord } from "../analysis/documents/record.ts";
 import type { ClusterCommand } from "../components/cluster-command.ts";
 import type { StackConfig } from "../config/stack.ts";
 import type { CarriedFacts } from "./facts.ts";
-import { checkOf, gateOf, recordOf, StageFrame, wayBackGateOf, type FrameArgs } from "./frame.ts";
-import type { Plan, Standing } from "./plan.ts";
-import type { Stage } from "./stage.ts";
+import {
+  declareCheck,
+  declareGate,
+  declareRecord,
+  StageFrame,
+  declareBackGate,
+  type FrameArgs,
+} from "./frame.ts";
+import type { Plan, Declaration } from "./plan.ts";
+import { backGate, type Stage } from "./stage.ts";
 
 export interface ComposeArgs {
   readonly config: StackConfig;
   readonly stack: string;
   readonly plan: Plan;
   readonly target: number;
-  /** The stack is at its target already: what ran there is history, and a changed setting makes nothing run again. */
+  /** The target stage is already applied. Its commands are history and do not run again, even if a setting changed. */
   readonly settled: boolean;
   readonly record: StageRecord;
   readonly facts: CarriedFacts;
-  /** As the preview saw it: what nodes there are, where they come and go. */
+  /** The world as this preview read it. */
   readonly world: World;
-  readonly recorded?: Standing["recorded"];
+  readonly recorded?: Declaration["recorded"];
   readonly etcd?: FrameArgs["etcd"];
 }
 
 export interface StackOutputs {
-  /** The stage applied in full: known only when its check has passed. */
+  /** The last fully applied stage. Resolves only after its check passes. */
   readonly stage: pulumi.Output<string>;
-  /** Of the record: the `up` that these outputs are of. Tells a way back that is finished from one that was cut short. */
+  /** The attempt number of the `up` that wrote these outputs. It distinguishes a finished way back from an interrupted one. */
   readonly attempt: pulumi.Output<number>;
   readonly plan: string;
   readonly facts: CarriedFacts;
-  /** Per command, on one line: the file of its evidence and the SHA-256 of that file. */
+  /** For each command, one line with its evidence file and that file's SHA-256. */
   readonly evidence: pulumi.Output<Readonly<Record<string, string>>>;
 }
 
@@ -41,11 +48,11 @@ export function composeStack(compose: ComposeArgs): StackOutputs {
   const provider = new kubernetes.Provider("cluster", {
     kubeconfig: config.cluster.kubeconfig,
     context: config.cluster.context,
-    // Identity is the name in the config: another path to the same cluster replaces nothing.
+    // The configured name is the identity, so a different path to the same cluster replaces nothing.
     clusterIdentifier: config.cluster.name,
-    // An API server that is out of reach must never make the engine forget what stands on it.
+    // An unreachable API server must never make the engine drop resources from its state.
     deleteUnreachable: false,
-    // The record of the stage last begun changes in place: a replacement would take it away for a moment.
+    // Update the record in place, because replacing it would briefly delete it.
     enableConfigMapMutable: true,
   });
   const args: FrameArgs = {
@@ -62,28 +69,32 @@ export function composeStack(compose: ComposeArgs): StackOutputs {
   };
   const stage = plan.stages[target];
   if (stage === undefined) throw new RangeError(`no stage of index ${target}`);
-  const place: Place = {
+  const program: Program = {
     args,
     plan,
     provider,
     commands: [],
     recorded: compose.recorded,
     settled,
-    // Torn down half-way a cluster would be left between two stages: only at either end may the stack go.
+    // The stack may be destroyed only at the first or last stage. Otherwise the cluster would be left half migrated.
     holds: target > 0 && target < plan.stages.length - 1,
   };
   let before: readonly pulumi.Resource[] = [];
-  for (const earlier of plan.stages.slice(0, target)) before = [past(place, earlier, before).resource];
-  const check = record.came === "forward" ? entered(place, stage, before) : returnedTo(place, stage, before);
+  for (const earlier of plan.stages.slice(0, target))
+    before = [declareHistory(program, earlier, before).resource];
+  const check =
+    record.came === "forward"
+      ? declareForward(program, stage, before)
+      : declareReturn(program, stage, before);
   const evidence = pulumi
     .all(
-      place.commands.map((command) =>
+      program.commands.map((command) =>
         command.evidence.apply(({ file, sha256 }) => [command.name, `${file} sha256:${sha256}`] as const),
       ),
     )
     .apply((all) => Object.fromEntries(all));
   return {
-    // Outputs are recorded as soon as they are known, also by an `up` that fails: this one waits for the check.
+    // Outputs are recorded as soon as they are known, even if the `up` fails, so these wait for the check.
     stage: check.stdout.apply(() => stage.name),
     attempt: check.stdout.apply(() => record.attempt),
     plan: config.plan,
@@ -92,83 +103,79 @@ export function composeStack(compose: ComposeArgs): StackOutputs {
   };
 }
 
-/** What every stage of one program shares. */
-interface Place {
+/** State that all stages of one program share. */
+interface Program {
   readonly args: FrameArgs;
   readonly plan: Plan;
   readonly provider: kubernetes.Provider;
   /** All commands declared so far, for the evidence. */
   readonly commands: ClusterCommand[];
   readonly settled: boolean;
-  readonly recorded: Standing["recorded"];
+  readonly recorded: Declaration["recorded"];
   readonly holds: boolean;
 }
 
-/** A stage that was applied before: what it declares stands; its commands are history. */
-function past(place: Place, stage: Stage, before: readonly pulumi.Resource[]): ClusterCommand {
-  const { args, plan, provider, commands } = place;
-  const gate = gateOf(args, stage, true, before);
+/** An earlier stage keeps its resources, and its commands do not run again. */
+function declareHistory(program: Program, stage: Stage, before: readonly pulumi.Resource[]): ClusterCommand {
+  const { args, provider, commands } = program;
+  const gate = declareGate(args, stage, true, before);
   const frame = new StageFrame(stage, args, provider, { history: true, before: [gate.resource] });
-  plan.prepare?.(frame);
-  plan.compose(frame);
-  const check = checkOf(args, stage, true, [gate.resource, ...frame.done]);
+  stage.before?.(frame);
+  stage.after?.(frame);
+  const check = declareCheck(args, stage, true, [gate.resource, ...frame.done]);
   commands.push(gate, ...frame.commands, check);
   return check;
 }
 
-function entered(place: Place, stage: Stage, before: readonly pulumi.Resource[]): ClusterCommand {
-  const { args, plan, provider, commands, settled, holds, recorded } = place;
-  const gate = gateOf(args, stage, settled, before);
-  const record = recordOf(args, holds, provider, [gate.resource]);
+function declareForward(program: Program, stage: Stage, before: readonly pulumi.Resource[]): ClusterCommand {
+  const { args, plan, provider, commands, settled, holds, recorded } = program;
+  const gate = declareGate(args, stage, settled, before);
+  const record = declareRecord(args, holds, provider, [gate.resource]);
   const frame = new StageFrame(stage, args, provider, {
     history: settled,
     before: [gate.resource, record.resource],
   });
-  plan.prepare?.(frame);
-  // The record itself comes after the gate.
+  stage.before?.(frame);
+  // The record already depends on the gate.
   const begun = [record.resource];
   const after = [...begun, ...frame.done];
   const { world } = args;
-  frame.waitFor(plan.stand?.({ stage, provider, begun, after, world, recorded, returning: false }) ?? []);
-  plan.compose(frame);
-  const check = checkOf(args, stage, settled, [record.resource, ...frame.done]);
+  frame.waitFor(plan.declare?.({ stage, provider, begun, after, world, recorded, returning: false }) ?? []);
+  stage.after?.(frame);
+  const check = declareCheck(args, stage, settled, [record.resource, ...frame.done]);
   commands.push(gate, ...frame.commands, check);
   return check;
 }
 
-/** Stages above were undone, the last one first; then the stage's own check has to hold again. */
-function returnedTo(place: Place, stage: Stage, before: readonly pulumi.Resource[]): ClusterCommand {
-  const { args, plan, provider, commands, settled, holds, recorded } = place;
+/** Undoes the later stages in reverse order. Then the target stage's check must pass again. */
+function declareReturn(program: Program, stage: Stage, before: readonly pulumi.Resource[]): ClusterCommand {
+  const { args, plan, provider, commands, settled, holds, recorded } = program;
   const undone = plan.stages.filter((one) => args.record.undone.includes(one.name)).reverse();
-  const demands = undone.flatMap((one) => plan.undoDemands(one, stage));
-  const wayBack = wayBackGateOf(args, stage, settled, demands);
-  const record = recordOf(args, holds, provider, [wayBack.resource]);
+  const wayBack = declareBackGate(args, stage, settled, backGate(undone, stage));
+  const record = declareRecord(args, holds, provider, [wayBack.resource]);
   commands.push(wayBack);
   let after: readonly pulumi.Resource[] = [record.resource];
-  for (const one of undone) {
-    const frame = new StageFrame(one, args, provider, { history: settled, before: after, prefix: "undo-" });
-    plan.undo(frame, stage);
-    commands.push(...frame.commands);
-    if (frame.done.length > 0) after = frame.done;
-  }
+  const undo = (phase: "before" | "after"): void => {
+    for (const one of undone) {
+      const frame = new StageFrame(one, args, provider, { history: settled, before: after, prefix: "undo-" });
+      one.back?.[phase](frame, stage.name);
+      commands.push(...frame.commands);
+      if (frame.done.length > 0) after = frame.done;
+    }
+  };
+  undo("before");
   const { world } = args;
-  const standing =
-    plan.stand?.({ stage, provider, begun: after, after, world, recorded, returning: true }) ?? [];
-  if (standing.length > 0) after = [...after, ...standing];
-  for (const one of undone) {
-    const frame = new StageFrame(one, args, provider, { history: settled, before: after, prefix: "undo-" });
-    plan.undone?.(frame, stage);
-    commands.push(...frame.commands);
-    if (frame.done.length > 0) after = frame.done;
-  }
-  const gate = gateOf(args, stage, true, before);
+  const declared = plan.declare?.({ stage, provider, begun: after, after, world, recorded, returning: true });
+  after = [...after, ...(declared ?? [])];
+  undo("after");
+  const gate = declareGate(args, stage, true, before);
   const frame = new StageFrame(stage, args, provider, {
     history: settled || stage.rereads !== true,
     before: [gate.resource],
   });
-  plan.prepare?.(frame);
-  plan.compose(frame);
-  const check = checkOf(args, stage, settled, [...after, ...frame.done]);
+  stage.before?.(frame);
+  stage.after?.(frame);
+  const check = declareCheck(args, stage, settled, [...after, ...frame.done]);
   commands.push(gate, ...frame.commands, check);
   return check;
 }

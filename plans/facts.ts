@@ -1,6 +1,6 @@
 /**
- * Facts that the stack carries from stage to stage in its own outputs: what the inventory stage saw. The plan is bound to
- * them; they change only when the inventory is taken again.
+ * The facts that the first stage records. The stack carries them from stage to stage in its outputs, and the plan is bound to
+ * them. They change only when the first stage runs again.
  */
 import { z } from "zod";
 import type { Inventory } from "../analysis/inventory.ts";

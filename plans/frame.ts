@@ -1,7 +1,6 @@
 /**
- * The frame around every stage: gate, record, the stage's own work, check, in this order and with real dependencies.
- * Stages that were applied before stay in the program as history: what they declare is kept, what they ran never runs
- * again.
+ * Every stage runs its gate, the record, its own work and its check. Pulumi dependencies enforce that order.
+ * Earlier stages stay in the program as history: their resources are kept, and their commands never run again.
  */
 import type * as kubernetes from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
@@ -10,12 +9,15 @@ import type { Need, World } from "../analysis/world.ts";
 import type { StageRecord } from "../analysis/documents/record.ts";
 import type { CommandDocument } from "../analysis/documents/command.ts";
 import type { SteadySpec } from "../analysis/documents/steady.ts";
+import type { Reads } from "../cluster/world.ts";
 import { ClusterCommand } from "../components/cluster-command.ts";
 import { MigrationRecord } from "../components/migration-record.ts";
 import type { ClusterConfig } from "../config/stack.ts";
 import type { CarriedFacts } from "./facts.ts";
-import type { Reads } from "./plan.ts";
-import type { Stage } from "./stage.ts";
+
+interface NamedStage {
+  readonly name: string;
+}
 
 export interface FrameArgs {
   readonly stack: string;
@@ -26,7 +28,7 @@ export interface FrameArgs {
   readonly record: StageRecord;
   readonly reads: Reads;
   readonly world: World;
-  /** The etcd that this preview saw. Undefined: it saw none. */
+  /** The identity of etcd, if this preview read it. */
   readonly etcd?: CommandDocument["bound"]["etcd"];
   readonly verify: {
     readonly gateTimeoutSeconds: number;
@@ -38,57 +40,56 @@ export interface FrameArgs {
 
 export interface CommandOptions {
   readonly irreversible?: boolean;
-  /** Nodes it touches: the UIDs that the first stage saw are bound. */
+  /** The nodes that the command touches. It is bound to the UIDs that the first stage recorded. */
   readonly nodes?: readonly string[];
-  /** Or node to UID as this preview saw them, where nodes come and go while the plan goes on. */
+  /** Node UIDs by name, from this preview. Use it instead of `nodes` if nodes join or leave during the plan. */
   readonly bound?: Readonly<Record<string, string>>;
   readonly input?: pulumi.Input<string>;
-  /** Comes after these, besides gate and record. */
+  /** Dependencies in addition to the gate and the record. */
   readonly after?: readonly pulumi.Resource[];
 }
 
-/** Where a stage stands in the program. */
-export interface FramePlace {
-  /** Applied before: its commands never run again. */
+interface FrameOptions {
+  /** The stage is already applied, so its commands never run again. */
   readonly history: boolean;
-  /** Gate and record: everything in the stage comes after them. */
+  /** Everything in the stage depends on these: usually the gate and the record. */
   readonly before: readonly pulumi.Resource[];
-  /** Of the names of its commands; `undo-` on the way back. */
+  /** Prefix of the commands' resource names: `undo-` on the way back. */
   readonly prefix?: string;
 }
 
 export class StageFrame {
-  readonly stage: Stage;
+  readonly stage: NamedStage;
   readonly provider: kubernetes.Provider;
   readonly #args: FrameArgs;
-  readonly #place: FramePlace;
+  readonly #options: FrameOptions;
   readonly #done: pulumi.Resource[] = [];
   readonly #waits: pulumi.Resource[] = [];
   readonly #commands: ClusterCommand[] = [];
 
-  constructor(stage: Stage, args: FrameArgs, provider: kubernetes.Provider, place: FramePlace) {
+  constructor(stage: NamedStage, args: FrameArgs, provider: kubernetes.Provider, options: FrameOptions) {
     this.stage = stage;
     this.provider = provider;
     this.#args = args;
-    this.#place = place;
+    this.#options = options;
   }
 
-  /** First attempt at the stage: ties together the runs before and after an interruption. */
+  /** The number of the first attempt at this stage. It links the runs before and after an interruption. */
   get since(): number {
     return this.#args.record.since;
   }
 
-  /** Gate, record, and what has been waited for since. */
+  /** The gate, the record, and everything passed to `waitFor`. */
   get before(): readonly pulumi.Resource[] {
-    return [...this.#place.before, ...this.#waits];
+    return [...this.#options.before, ...this.#waits];
   }
 
-  /** As this preview sees it. */
+  /** The world as this preview read it. */
   get world(): World {
     return this.#args.world;
   }
 
-  /** Options for what a stage declares: through the cluster's provider, after the gate. */
+  /** Options for a stage's components: they use the cluster's provider and wait for the gate. */
   get options(): pulumi.ComponentResourceOptions {
     return { providers: [this.provider], dependsOn: [...this.before] };
   }
@@ -99,26 +100,26 @@ export class StageFrame {
     this.#done.push(...resources);
   }
 
-  /** Says that the stage's check comes after these. */
+  /** Makes the stage's check wait for these. */
   checked(...resources: readonly pulumi.Resource[]): void {
     this.#done.push(...resources);
   }
 
-  /** One command of this stage. Its resource is named after stage and command, so a stage has each at most once. */
+  /** Declares a command. Its resource is named after the stage and the command, so a stage can run each command only once. */
   command(
     command: string,
     spec: Readonly<Record<string, unknown>>,
     options: CommandOptions = {},
   ): ClusterCommand {
-    const name = `${this.#place.prefix ?? ""}${this.stage.name}-${command}`;
-    const made = makeCommand(this.#args, this.stage.name, name, command, spec, {
-      history: this.#place.history,
+    const name = `${this.#options.prefix ?? ""}${this.stage.name}-${command}`;
+    const declared = declareCommand(this.#args, this.stage.name, name, command, spec, {
+      history: this.#options.history,
       options,
       after: [...this.before, ...(options.after ?? [])],
     });
-    this.#done.push(made.resource);
-    this.#commands.push(made);
-    return made;
+    this.#done.push(declared.resource);
+    this.#commands.push(declared);
+    return declared;
   }
 
   get commands(): readonly ClusterCommand[] {
@@ -130,19 +131,19 @@ export class StageFrame {
   }
 }
 
-interface MakeOptions {
+interface DeclareOptions {
   readonly history: boolean;
   readonly options?: CommandOptions;
   readonly after: readonly pulumi.Resource[];
 }
 
-export function makeCommand(
+function declareCommand(
   args: FrameArgs,
   stage: string,
   name: string,
   command: string,
   spec: Readonly<Record<string, unknown>>,
-  { history, options = {}, after }: MakeOptions,
+  { history, options = {}, after }: DeclareOptions,
 ): ClusterCommand {
   const document: CommandDocument = {
     command,
@@ -167,7 +168,7 @@ export function makeCommand(
   );
 }
 
-/** What the command reads again before it does anything. */
+/** The identities that the command verifies before it does anything. */
 function boundTo(
   { facts, world, etcd }: FrameArgs,
   { nodes: names = [], bound = {}, irreversible = false }: CommandOptions,
@@ -185,42 +186,49 @@ function boundTo(
   };
 }
 
-/** The way back has a gate of its own: this cluster, reachable and reviewed, and what the undoing demands. */
-export function wayBackGateOf(
+/** Going back has a separate gate. Even without requirements, it verifies that the reviewed cluster is reachable. */
+export function declareBackGate(
   args: FrameArgs,
-  stage: Stage,
+  stage: NamedStage,
   history: boolean,
-  demands: readonly Requirement[],
+  requirements: readonly Requirement[],
 ): ClusterCommand {
   const name = `way-back-to-${stage.name}`;
-  return makeCommand(args, stage.name, name, "gate", demanding(args, demands, gateSteady(args)), {
-    history,
-    after: [],
-  });
+  return declareCommand(
+    args,
+    stage.name,
+    name,
+    "gate",
+    requirementsSpec(args, requirements, gateSteady(args)),
+    {
+      history,
+      after: [],
+    },
+  );
 }
 
-export function gateOf(
+export function declareGate(
   args: FrameArgs,
-  stage: Stage,
+  stage: NamedStage & { readonly gate: readonly Requirement[] },
   history: boolean,
   after: readonly pulumi.Resource[],
 ): ClusterCommand {
-  const spec = demanding(args, stage.gate, gateSteady(args));
-  return makeCommand(args, stage.name, `${stage.name}-gate`, "gate", spec, { history, after });
+  const spec = requirementsSpec(args, stage.gate, gateSteady(args));
+  return declareCommand(args, stage.name, `${stage.name}-gate`, "gate", spec, { history, after });
 }
 
-export function checkOf(
+export function declareCheck(
   args: FrameArgs,
-  stage: Stage,
+  stage: NamedStage & { readonly check: readonly Requirement[] },
   history: boolean,
   after: readonly pulumi.Resource[],
 ): ClusterCommand {
   const { gateTimeoutSeconds: _, ...steady } = args.verify;
-  const spec = demanding(args, stage.check, steady);
-  return makeCommand(args, stage.name, `${stage.name}-check`, "check", spec, { history, after });
+  const spec = requirementsSpec(args, stage.check, steady);
+  return declareCommand(args, stage.name, `${stage.name}-check`, "check", spec, { history, after });
 }
 
-/** A gate is believed at once: what it looks at was not changed by anybody here. */
+/** One success is enough for a gate, because the stage has not changed anything yet. */
 function gateSteady({ verify }: FrameArgs): SteadySpec {
   return {
     successes: 1,
@@ -229,18 +237,18 @@ function gateSteady({ verify }: FrameArgs): SteadySpec {
   };
 }
 
-function demanding(
+function requirementsSpec(
   args: FrameArgs,
   requirements: readonly Requirement[],
   steady: SteadySpec,
 ): Record<string, unknown> {
   const needs = needsOf(requirements);
-  // Only what is looked at: a document says what its command will read.
+  // The document lists only the sources that its command will read.
   const reads = Object.fromEntries(Object.entries(args.reads).filter(([part]) => needs.has(part as Need)));
   return { requirements, steady, reads };
 }
 
-export function recordOf(
+export function declareRecord(
   args: FrameArgs,
   holds: boolean,
   provider: kubernetes.Provider,

@@ -1,14 +1,30 @@
-/** The record of the stage last begun: whose it is, and what it says next. Pure. */
-import type { Finding } from "../analysis/finding.ts";
+/** Compares the stack's outputs with the record in the cluster, and computes the next record. Pure. */
+import { BOUND_CLUSTER } from "../analysis/documents/bound.ts";
+import { defineRule, type Finding } from "../analysis/finding.ts";
 import type { StageRecord } from "../analysis/documents/record.ts";
 import type { CarriedFacts } from "./facts.ts";
 import type { Position } from "./stage.ts";
 import type { Transition } from "./transition.ts";
 
-/** What the stack's own last outputs say. */
+const CLUSTER_TAKEN = defineRule({
+  code: "CLUSTER-TAKEN",
+  severity: "refuse",
+  rule: "only one stack and one plan may work on a cluster at a time; ConfigMap kube-system/cluster-migration records which",
+  repair: "finish the other plan or destroy its stack, or choose the context that you meant",
+});
+
+const RECORD_LOST = defineRule({
+  code: "RECORD-LOST",
+  severity: "warn",
+  rule: "the record of the last started stage must exist from the first stage to the end of the plan",
+  repair:
+    "if Pulumi reports that the ConfigMap is not found, run `pulumi refresh`; `pulumi up` then creates it again",
+});
+
+/** The stack's outputs from its last update. */
 export interface OwnOutputs {
   readonly stage: string | null;
-  /** Of the `up` that finished last. */
+  /** The attempt number of the last finished `up`. */
   readonly attempt: number | null;
   readonly facts: CarriedFacts | null;
 }
@@ -18,41 +34,34 @@ export function positionOf(own: OwnOutputs, record: StageRecord | null): Positio
   return { applied: own.stage, begun: record?.stage ?? null, undoing: unfinished ? record.undone : [] };
 }
 
-/** One cluster, one stack, one plan. */
 export function recordFindings(
   record: StageRecord | null,
   own: { readonly stack: string; readonly plan: string; readonly context: string },
 ): Finding[] {
   if (record === null || (record.stack === own.stack && record.plan === own.plan)) return [];
   return [
-    {
-      code: "CLUSTER-TAKEN",
-      severity: "refuse",
-      subject: "cluster-migration:cluster",
-      message: `the cluster of context '${own.context}' is at stage '${record.stage}' of plan '${record.plan}' of stack ${record.stack}`,
-      rule: "one stack works on a cluster at a time: its record is ConfigMap kube-system/cluster-migration",
-      repair: `finish that plan, or end it there (\`pulumi destroy --stack ${record.stack}\`); or choose the context that was meant`,
-    },
+    CLUSTER_TAKEN(
+      "cluster-migration:cluster",
+      `the cluster of context '${own.context}' is at stage '${record.stage}' of plan '${record.plan}' of stack ${record.stack}`,
+      {
+        repair: `finish that plan or end it (\`pulumi destroy --stack ${record.stack}\`), or choose the context that you meant`,
+      },
+    ),
   ];
 }
 
-/** Somebody removed the record: the engine still believes in it and fails on it with few words. */
+/** A deleted record is still in the stack's state, and the engine's own error about it explains little. */
 export function lostRecordFindings(own: OwnOutputs, record: StageRecord | null): Finding[] {
   if (own.stage === null || record !== null) return [];
   return [
-    {
-      code: "RECORD-LOST",
-      severity: "warn",
-      subject: "ConfigMap kube-system/cluster-migration",
-      message: `is gone; by its own outputs the stack is at stage '${own.stage}'`,
-      rule: "the record of the stage last begun stands from the first stage to the end",
-      repair:
-        "if the engine says that the ConfigMap is not found: pulumi refresh, then pulumi up makes it anew",
-    },
+    RECORD_LOST(
+      "ConfigMap kube-system/cluster-migration",
+      `is missing, but the stack's outputs say that it is at stage '${own.stage}'`,
+    ),
   ];
 }
 
-/** The cluster is the one that the stack was begun on. */
+/** Refuses any cluster other than the one that the stack started on. */
 export function clusterFindings(
   carried: CarriedFacts | null,
   live: CarriedFacts,
@@ -60,15 +69,10 @@ export function clusterFindings(
 ): Finding[] {
   if (carried === null || carried.clusterUid === live.clusterUid) return [];
   return [
-    {
-      code: "BOUND-CLUSTER",
-      severity: "refuse",
-      subject: "cluster-migration:cluster.context",
-      message: `context '${context}' leads to cluster ${live.clusterUid}; this stack works on cluster ${carried.clusterUid}`,
-      rule: "a stack is bound to the UID of its cluster's namespace kube-system",
-      repair:
-        "choose the context of this stack's cluster; for another cluster make another stack (`pulumi stack init`)",
-    },
+    BOUND_CLUSTER(
+      "cluster-migration:cluster.context",
+      `context '${context}' points to cluster ${live.clusterUid}, but this stack works on cluster ${carried.clusterUid}`,
+    ),
   ];
 }
 
@@ -84,12 +88,12 @@ export function nextRecord({
   readonly plan: string;
   readonly stage: string;
   readonly transition: Transition;
-  /** Attempt of the `up` that finished last. */
+  /** The attempt number of the last finished `up`. */
   readonly finished: number | null;
   readonly live: StageRecord | null;
 }): StageRecord {
   if (transition.kind === "settled" && live !== null) return live;
-  // Above both, so that it is never one that was used: a record may have been deleted by hand.
+  // Exceed both numbers, so that none is reused even if the record was deleted by hand.
   const attempt = Math.max(live?.attempt ?? 0, finished ?? 0) + 1;
   return {
     stack,

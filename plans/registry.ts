@@ -1,8 +1,8 @@
-/** Every plan by its name in the config. */
+/** Selects the plan that the config names. */
 import type { StackConfig } from "../config/stack.ts";
 import type { PlanDefinition } from "./plan.ts";
 
-/** Only the plan that is asked for is loaded: the AWS package alone takes half a second. */
+/** Plans are imported lazily, because the AWS package alone takes half a second to load. */
 export async function planOf(config: StackConfig): Promise<PlanDefinition> {
   switch (config.plan) {
     case "server":

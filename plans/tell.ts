@@ -1,41 +1,40 @@
-/** What a preview tells about the stage that is entered: gate with its verdict now, check, undo, side effects, forecast. */
+/** The preview's report on the target stage: the gate's current verdicts, the check, the undo, side effects and a forecast. */
 import { judge, type Requirement } from "../analysis/conditions/index.ts";
-import { guarded } from "../analysis/conditions/unread.ts";
-import type { Finding } from "../analysis/finding.ts";
-import { attempt } from "../analysis/gaps.ts";
+import { UNDECIDED, type Finding } from "../analysis/finding.ts";
+import { attempt, guarded } from "../analysis/unread.ts";
 import type { World } from "../analysis/world.ts";
 import type { Plan } from "./plan.ts";
-import type { Stage } from "./stage.ts";
+import { backGate, type Stage } from "./stage.ts";
 import type { Transition } from "./transition.ts";
 
-export interface Told {
+export interface StageReport {
   readonly lines: readonly string[];
-  /** Known already and not mended by waiting: the preview fails with them. */
+  /** Problems that waiting will not fix. They fail the preview. */
   readonly refusals: readonly Finding[];
   readonly warnings: readonly Finding[];
-  /** Of the gate: what it looks at is not known yet. */
+  /** Gate requirements whose input has not been read yet. */
   readonly undecided: readonly Finding[];
 }
 
-export function tell(plan: Plan, transition: Transition, world: World): Told {
+export function tell(plan: Plan, transition: Transition, world: World): StageReport {
   const stage = plan.stages[transition.target];
   if (stage === undefined) throw new RangeError(`no stage of index ${transition.target}`);
-  const place = `stage '${stage.name}' (${transition.target + 1} of ${plan.stages.length})`;
+  const title = `stage '${stage.name}' (${transition.target + 1} of ${plan.stages.length})`;
   switch (transition.kind) {
     case "settled":
-      return tellSettled(stage, place, world, plan.stages[transition.target + 1]);
+      return reportSettled(stage, title, world, plan.stages[transition.target + 1]);
     case "forward":
-      return tellForward(plan, stage, place, world, transition.resumes);
+      return reportForward(stage, title, world, transition.resumes);
     case "back":
-      return tellBack(plan, stage, place, world, transition);
+      return reportBack(stage, title, world, transition);
   }
 }
 
-function tellForward(plan: Plan, stage: Stage, place: string, world: World, resumes: boolean): Told {
+function reportForward(stage: Stage, title: string, world: World, resumes: boolean): StageReport {
   const verdicts = judgeAll(stage.gate, world);
   return {
     lines: [
-      `${resumes ? "Goes on with" : "Enters"} ${place}: ${stage.does}`,
+      `${resumes ? "Resumes" : "Enters"} ${title}: ${stage.does}`,
       "  before anything changes (gate):",
       ...verdicts.lines,
       "  afterwards (check):",
@@ -45,7 +44,7 @@ function tellForward(plan: Plan, stage: Stage, place: string, world: World, resu
         : `  CANNOT BE UNDONE. The way back: ${stage.undo.wayBack}`,
       ...(stage.sideEffects.length === 0 ? [] : ["  side effects that no diff shows:"]),
       ...stage.sideEffects.map((effect) => `    - ${effect}`),
-      ...foreseen(plan, stage, world).map((line) => `  ${line}`),
+      ...forecastLines(stage, world).map((line) => `  ${line}`),
     ],
     refusals: verdicts.refusals,
     warnings: verdicts.warnings,
@@ -53,27 +52,28 @@ function tellForward(plan: Plan, stage: Stage, place: string, world: World, resu
   };
 }
 
-/** Nothing is foretold from what was not read. */
-function foreseen(plan: Plan, stage: Stage, world: World): readonly string[] {
-  const lines = attempt(() => plan.foresee(stage, guarded(world)));
-  return lines.decided ? lines.value : [`no forecast: not read: ${lines.missing.join("; ")}`];
+function forecastLines(stage: Stage, world: World): readonly string[] {
+  const lines = attempt(() => stage.forecast?.(guarded(world)) ?? []);
+  return lines.decided
+    ? lines.value
+    : [`no forecast, because this was not read: ${lines.missing.join("; ")}`];
 }
 
 function verdictOf(findings: readonly Finding[]): string {
-  if (findings.some((finding) => finding.code === "NOT-DECIDED")) return "not decided";
+  if (findings.some((finding) => finding.code === UNDECIDED.code)) return "not decided";
   if (findings.some((finding) => finding.severity === "refuse")) return "REFUSED    ";
   return findings.some((finding) => finding.severity === "hold") ? "not yet    " : "holds now  ";
 }
 
-/** A look at the live cluster each time, also where nothing is to do: a stage that was applied may not hold any more. */
-function tellSettled(stage: Stage, place: string, world: World, next: Stage | undefined): Told {
+/** Evaluates the check even though there is nothing to do, because the cluster may have drifted since the stage was applied. */
+function reportSettled(stage: Stage, title: string, world: World, next: Stage | undefined): StageReport {
   const drift = stage.check
     .filter((requirement) => requirement.condition !== "artefact")
     .flatMap((requirement) => judge(world, requirement))
-    .filter((finding) => finding.code !== "NOT-DECIDED");
+    .filter((finding) => finding.code !== UNDECIDED.code);
   return {
     lines: [
-      `Stands at ${place}.`,
+      `The stack is at ${title}.`,
       next === undefined
         ? "  This is the last stage."
         : `  Next is '${next.name}': pulumi config set stage ${next.name}`,
@@ -84,16 +84,16 @@ function tellSettled(stage: Stage, place: string, world: World, next: Stage | un
   };
 }
 
-function tellBack(plan: Plan, stage: Stage, place: string, world: World, transition: Transition): Told {
-  const demands = transition.undo.flatMap((one) => plan.undoDemands(one, stage));
-  const verdicts = judgeAll(demands, world);
+function reportBack(stage: Stage, title: string, world: World, transition: Transition): StageReport {
+  const gate = backGate(transition.undo, stage);
+  const verdicts = judgeAll(gate, world);
   return {
     lines: [
-      `${transition.resumes ? "Goes on with the way back" : "Goes back"} to ${place}; undone, in this order:`,
+      `${transition.resumes ? "Resumes going back" : "Goes back"} to ${title}, undoing these stages in order:`,
       ...transition.undo.map(
         (one) => `    ${one.name}: ${one.undo.possible ? one.undo.how : one.undo.wayBack}`,
       ),
-      ...(demands.length === 0 ? [] : ["  before anything changes (gate):"]),
+      ...(gate.length === 0 ? [] : ["  before anything changes (gate):"]),
       ...verdicts.lines,
       "  afterwards (check):",
       ...stage.check.map((requirement) => `    ${requirement.says}`),
@@ -104,7 +104,7 @@ function tellBack(plan: Plan, stage: Stage, place: string, world: World, transit
   };
 }
 
-function judgeAll(requirements: readonly Requirement[], world: World): Told {
+function judgeAll(requirements: readonly Requirement[], world: World): StageReport {
   const verdicts = requirements.map((requirement) => ({
     requirement,
     findings: judge(world, requirement),
@@ -113,10 +113,10 @@ function judgeAll(requirements: readonly Requirement[], world: World): Told {
   return {
     lines: verdicts.map(({ requirement, findings: now }) => `    ${verdictOf(now)}  ${requirement.says}`),
     refusals: findings.filter((finding) => finding.severity === "refuse"),
-    warnings: findings.filter((finding) => finding.severity !== "refuse" && finding.code !== "NOT-DECIDED"),
+    warnings: findings.filter((finding) => finding.severity !== "refuse" && finding.code !== UNDECIDED.code),
     undecided: verdicts.flatMap(({ requirement, findings: all }) =>
       all
-        .filter((finding) => finding.code === "NOT-DECIDED")
+        .filter((finding) => finding.code === UNDECIDED.code)
         .map((finding) => ({ ...finding, subject: requirement.says })),
     ),
   };

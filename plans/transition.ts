@@ -1,23 +1,66 @@
 /**
- * Which stage may follow which. Pure: the program asks it at preview, before anything else.
+ * Decides which stage may follow which. Pure; the program calls it at preview, before it declares anything.
  *
- * A stack knows two things of its past: the stage last *applied* (its own outputs) and the stage last *begun* (a record
- * in the cluster, written after a gate passed and before anything changed). Where the two differ, an `up` was cut short.
- * A way back can be cut short where the two are the same: from a stage that was begun only, to the applied one below it.
- * So the outputs also say which attempt they are of, and the record which stages it undoes.
+ * The stack's outputs hold the last *applied* stage. The record in the cluster holds the last *begun* stage, and is written
+ * after the gate passes and before anything changes. If the two differ, an `up` was interrupted.
+ * They are equal during one kind of interruption: going back from an unfinished stage to the applied stage before it.
+ * To detect that, the outputs also hold their attempt number, and the record lists the stages being undone.
  */
-import type { Finding } from "../analysis/finding.ts";
+import { defineRule, type Finding, type FindingRule } from "../analysis/finding.ts";
 import { nearest } from "../analysis/support/suggest.ts";
 import type { Position, Stage } from "./stage.ts";
 
+const STAGE_LOST = defineRule({
+  code: "STAGE-LOST",
+  severity: "refuse",
+  rule: "a stage that was applied must remain part of the plan",
+  repair: "restore the settings that produced this stage (for a rollout, its batches), then continue",
+});
+
+const STAGE_RECORD = defineRule({
+  code: "STAGE-RECORD",
+  severity: "refuse",
+  rule: "the stack's outputs and the record in the cluster differ by at most the step in progress; otherwise one of them was rolled back or lost",
+  repair:
+    "restore both to the same point in time: the stack's state (`pulumi stack import` of your last `pulumi stack export`) or the record (ConfigMap kube-system/cluster-migration)",
+});
+
+export const STAGE_UNKNOWN = defineRule({
+  code: "STAGE-UNKNOWN",
+  severity: "refuse",
+  rule: "`stage` must name a stage of the plan",
+  repair: "choose one of the plan's stages",
+});
+
+const STAGE_SKIPPED = defineRule({
+  code: "STAGE-SKIPPED",
+  severity: "refuse",
+  rule: "a stack moves forward one stage at a time, and each check must pass before the next stage; plans that move traffic and its machines step by step also go back that way",
+  repair: "set `stage` to the adjacent stage and apply that first",
+});
+
+const STAGE_UNFINISHED = defineRule({
+  code: "STAGE-UNFINISHED",
+  severity: "refuse",
+  rule: "a stack that has started going back must finish that before it moves forward",
+  repair: "set `stage` to the stage that the stack was going back to, and run `pulumi up`",
+});
+
+const STAGE_NO_WAY_BACK = defineRule({
+  code: "STAGE-NO-WAY-BACK",
+  severity: "refuse",
+  rule: "a stack cannot go back over an irreversible stage",
+  repair: "continue forward, or recover by hand as the message describes",
+});
+
 export interface Transition {
   /**
-   * - `settled`: nothing to do, the stack is there.
-   * - `forward`: the next stage is entered (or entered again after an `up` that was cut short).
+   * - `settled`: the stack is already at the target.
+   * - `forward`: the next stage is entered or resumed.
    * - `back`: stages are undone until the target is reached.
    */
   readonly kind: "settled" | "forward" | "back";
-  /** An earlier `up` towards this target was cut short. */
+  /** An earlier `up` towards this target was interrupted. */
   readonly resumes: boolean;
   /** Index of the target. */
   readonly target: number;
@@ -30,7 +73,7 @@ export type Decision =
 
 const SUBJECT = "cluster-migration:stage";
 
-/** @param oneByOne  a way back crosses one stage at a time */
+/** @param oneByOne  only one stage may be undone at a time */
 export function decide(
   stages: readonly Stage[],
   position: Position,
@@ -42,62 +85,56 @@ export function decide(
     (name) => name !== null && !names.includes(name),
   );
   if (lost !== undefined && lost !== null) {
-    return refuse(
-      "STAGE-LOST",
+    return reject(
+      STAGE_LOST,
       `the stack is at stage '${lost}', which the plan no longer has with this config`,
-      "a stage that was applied stays part of the plan",
-      "bring back the settings that made this stage (for a rollout: its batches), then go on",
     );
   }
-  const found = placeOf(names, position);
+  const found = progressOf(names, position);
   if (found === null) {
-    return refuse(
-      "STAGE-RECORD",
-      `the stack's own outputs say that it is at ${quoted(position.applied)}, the record in the cluster that ${quoted(position.begun)} was begun last`,
-      "the two are never further apart than the one step that is under way: one of them was set back or lost",
-      "bring back the other one of the same moment: the stack's state (your last `pulumi stack export`, by `pulumi stack import`), or the record, ConfigMap kube-system/cluster-migration",
+    return reject(
+      STAGE_RECORD,
+      `the stack's outputs say that it is at ${quoted(position.applied)}, but the record in the cluster says that ${quoted(position.begun)} was started last`,
     );
   }
-  const place: Place = { ...found, oneByOne };
+  const progress: Progress = { ...found, oneByOne };
   const to = names.indexOf(target);
   if (to === -1) {
     const suggestion = nearest(target, names);
-    return refuse(
-      "STAGE-UNKNOWN",
-      `there is no stage '${target}' in this plan; ${whereIs(stages, place)}`,
-      `the stages are, in order: ${names.join(", ")}`,
-      `${suggestion === null ? "" : `did you mean '${suggestion}'? Else: `}${mayCome(stages, place)}`,
+    return reject(
+      STAGE_UNKNOWN,
+      `there is no stage '${target}' in this plan; ${progressText(stages, progress)}. The stages, in order: ${names.join(", ")}`,
+      `${suggestion === null ? "" : `did you mean '${suggestion}'? Otherwise, `}${choicesText(stages, progress)}`,
     );
   }
-  if (to < place.top || place.state === "half-back") return downTo(stages, place, to);
-  if (place.state === "rest" && to === place.applied) return accept("settled", false, to, []);
-  if (to === place.next) return accept("forward", place.state === "half-forward", to, []);
-  return refuse(
-    "STAGE-SKIPPED",
-    `${whereIs(stages, place)}; '${target}' is ${to - place.applied} stages further`,
-    "forward one stage at a time, each applied in full before the next",
-    mayCome(stages, place),
+  if (to < progress.top || progress.state === "half-back") return decideBack(stages, progress, to);
+  if (progress.state === "rest" && to === progress.applied) return accept("settled", false, to, []);
+  if (to === progress.next) return accept("forward", progress.state === "half-forward", to, []);
+  return reject(
+    STAGE_SKIPPED,
+    `${progressText(stages, progress)}; '${target}' is ${to - progress.applied} stages ahead`,
+    choicesText(stages, progress),
   );
 }
 
-/** Where the stack is, in indexes of stages; -1 stands for a new stack. */
-interface Place {
-  /** `half-forward` and `half-back`: the last `up` was cut short, after it had begun its work. */
+/** A position as stage indexes. -1 means a new stack. */
+interface Progress {
+  /** `half-forward` and `half-back`: the last `up` was interrupted after it had started its work. */
   readonly state: "rest" | "half-forward" | "half-back";
   readonly applied: number;
-  /** The highest stage that has left something on the cluster: what a way back begins with. */
+  /** The highest stage that has changed the cluster. Going back starts with it. */
   readonly top: number;
-  /** What the last `up` was on its way to, when it was cut short; else the stage after the applied one. */
+  /** The target of the interrupted `up`, or else the stage after the applied one. */
   readonly next: number;
-  /** A way back crosses one stage at a time. */
+  /** Only one stage may be undone at a time. */
   readonly oneByOne: boolean;
 }
 
-/** Null when outputs and record do not belong together. */
-function placeOf(
+/** Returns null if the outputs and the record contradict each other. */
+function progressOf(
   names: readonly string[],
   { applied: last, begun: record, undoing }: Position,
-): Omit<Place, "oneByOne"> | null {
+): Omit<Progress, "oneByOne"> | null {
   const applied = last === null ? -1 : names.indexOf(last);
   const begun = record === null ? applied : names.indexOf(record);
   const top = Math.max(applied, begun, ...undoing.map((name) => names.indexOf(name)));
@@ -108,49 +145,42 @@ function placeOf(
   return { state: "rest", applied, top, next: applied + 1 };
 }
 
-/** Undoes everything above `to`. A way back that was begun goes on, or further back, but not forward. */
-function downTo(stages: readonly Stage[], place: Place, to: number): Decision {
-  if (place.state === "half-back" && to > place.next) {
-    return refuse(
-      "STAGE-UNFINISHED",
-      whereIs(stages, place),
-      "a way back that was begun is finished before anything goes forward",
-      mayCome(stages, place),
+/** Undoes everything above `to`. An interrupted way back may resume or go further back, but not forward. */
+function decideBack(stages: readonly Stage[], progress: Progress, to: number): Decision {
+  if (progress.state === "half-back" && to > progress.next) {
+    return reject(STAGE_UNFINISHED, progressText(stages, progress), choicesText(stages, progress));
+  }
+  const undo = stages.slice(to + 1, progress.top + 1).reverse();
+  const irreversible = undo.find((stage) => !stage.undo.possible);
+  if (irreversible !== undefined && !irreversible.undo.possible) {
+    return reject(
+      STAGE_NO_WAY_BACK,
+      `${progressText(stages, progress)}; going back to '${nameAt(stages, to)}' would cross '${irreversible.name}', which cannot be undone. The way back: ${irreversible.undo.wayBack}`,
+      choicesText(stages, progress),
     );
   }
-  const undo = stages.slice(to + 1, place.top + 1).reverse();
-  const stuck = undo.find((stage) => !stage.undo.possible);
-  if (stuck !== undefined && !stuck.undo.possible) {
-    return refuse(
-      "STAGE-NO-WAY-BACK",
-      `${whereIs(stages, place)}; going back to '${nameAt(stages, to)}' would cross '${stuck.name}', which cannot be undone`,
-      `the only way back: ${stuck.undo.wayBack}`,
-      mayCome(stages, place),
+  if (progress.oneByOne && undo.length > 1) {
+    return reject(
+      STAGE_SKIPPED,
+      `${progressText(stages, progress)}; going back to '${nameAt(stages, to)}' would undo ${undo.length} stages at once`,
+      choicesText(stages, progress),
     );
   }
-  if (place.oneByOne && undo.length > 1) {
-    return refuse(
-      "STAGE-SKIPPED",
-      `${whereIs(stages, place)}; going back to '${nameAt(stages, to)}' would undo ${undo.length} stages at once`,
-      "back one stage at a time, each check passed before the next: traffic and what it runs on move step by step",
-      mayCome(stages, place),
-    );
-  }
-  return accept("back", place.state === "half-back" && to === place.next, to, undo);
+  return accept("back", progress.state === "half-back" && to === progress.next, to, undo);
 }
 
-function whereIs(stages: readonly Stage[], { state, applied, top, next }: Place): string {
+function progressText(stages: readonly Stage[], { state, applied, top, next }: Progress): string {
   if (state === "half-back") {
     return `the stack is on its way back from '${nameAt(stages, top)}' to '${nameAt(stages, next)}' and is not there yet`;
   }
-  if (state === "half-forward") return `the stack has begun '${nameAt(stages, next)}' and not finished it`;
+  if (state === "half-forward") return `the stack has begun '${nameAt(stages, next)}' but not finished it`;
   return applied === -1
     ? "the stack is new: no stage was applied yet"
     : `the stack is at stage '${nameAt(stages, applied)}'`;
 }
 
-/** What may come next, and how. */
-function mayCome(stages: readonly Stage[], { state, top, next, oneByOne }: Place): string {
+/** The repair text: the stages that the user can choose now. */
+function choicesText(stages: readonly Stage[], { state, top, next, oneByOne }: Progress): string {
   const lowest = stages.slice(0, top + 1).findLastIndex((stage) => !stage.undo.possible);
   const backTo = stages
     .slice(Math.max(lowest, oneByOne ? top - 1 : 0, 0), state === "half-back" ? next : Math.max(top, 0))
@@ -160,7 +190,7 @@ function mayCome(stages: readonly Stage[], { state, top, next, oneByOne }: Place
     onward === undefined
       ? `'${nameAt(stages, top)}' is the last stage: stay there (${set(nameAt(stages, top))})`
       : `next is '${onward}': ${set(onward)}; then \`pulumi preview\` and \`pulumi up\``,
-    ...(backTo.length > 0 ? [`Going back is possible to: ${backTo.join(", ")}`] : []),
+    ...(backTo.length > 0 ? [`You can go back to: ${backTo.join(", ")}`] : []),
   ];
   return parts.join(". ");
 }
@@ -184,6 +214,6 @@ function accept(
   return { ok: true, transition: { kind, resumes, target, undo } };
 }
 
-function refuse(code: string, message: string, rule: string, repair: string): Decision {
-  return { ok: false, problem: { code, severity: "refuse", subject: SUBJECT, message, rule, repair } };
+function reject(rule: FindingRule, message: string, repair?: string): Decision {
+  return { ok: false, problem: rule(SUBJECT, message, { repair }) };
 }

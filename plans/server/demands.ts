@@ -1,6 +1,7 @@
-/** What gates and checks of the plan `server` demand, each with the sentence that people read. */
+/** The requirements that gates and checks of the plan `server` use. */
 import type { Requirement } from "../../analysis/conditions/index.ts";
 import type { MachineRef } from "../../cluster/talos/machines.ts";
+import { drainAllowed, nodesReady, workloadsReady } from "../requirements.ts";
 import type { Settings } from "./settings.ts";
 
 export class Demands {
@@ -10,13 +11,8 @@ export class Demands {
     this.#settings = settings;
   }
 
-  readonly nodesReady: Requirement = { condition: "nodes-ready", with: {}, says: "every node is Ready" };
-
-  readonly workloadsReady: Requirement = {
-    condition: "workloads-ready",
-    with: {},
-    says: "every workload has all its Ready pods",
-  };
+  readonly nodesReady = nodesReady;
+  readonly workloadsReady = workloadsReady;
 
   nodesExist(): Requirement {
     const { machines } = this.#settings.config;
@@ -35,12 +31,12 @@ export class Demands {
     };
   }
 
-  oneRelease(machines: readonly MachineRef[]): Requirement {
+  talosVersion(machines: readonly MachineRef[]): Requirement {
     const { version: release } = this.#settings.config.talos;
     return {
       condition: "talos-version",
       with: { machines: machines.map(({ address }) => address), release },
-      says: `talosctl and ${machines.map(({ node }) => node).join(", ")} are of Talos ${release}`,
+      says: `talosctl and ${machines.map(({ node }) => node).join(", ")} are at Talos ${release}`,
     };
   }
 
@@ -50,27 +46,27 @@ export class Demands {
       with: { voters },
       says:
         voters === 1
-          ? "etcd has one voter, healthy, and no learner"
+          ? "etcd has one healthy voter and no learner"
           : `etcd has ${voters} voters, healthy and in sync`,
     };
   }
 
   mayJoin(): Requirement {
-    const { controlPlane, new: fresh } = this.#settings;
+    const { controlPlane, new: newMachine } = this.#settings;
     return {
       condition: "member-may-join",
-      with: { stays: controlPlane.node, joins: fresh.node, address: fresh.address },
-      says: `${controlPlane.node} is the only control plane, its etcd healthy`,
+      with: { stays: controlPlane.node, joins: newMachine.node, address: newMachine.address },
+      says: `${controlPlane.node} is the only control plane, and its etcd member is healthy`,
     };
   }
 
-  fits(): Requirement {
+  loadFits(): Requirement {
     const { config, size } = this.#settings;
     const { reservePercent } = config.prometheus;
     return {
       condition: "machine-fits",
       with: { cpuCores: size.cpuCores, memoryBytes: size.memoryBytes, reservePercent },
-      says: `the last week's peaks of all old machines fit ${config.machines.new.node}, with ${reservePercent} % to spare`,
+      says: `last week's peak load of all old machines fits on ${config.machines.new.node}, with ${reservePercent} % to spare`,
     };
   }
 
@@ -79,17 +75,17 @@ export class Demands {
     return {
       condition: "volumes-fit",
       with: { claims, bytes: size.diskBytes, subject: "cluster-migration:server.machines.new.disk" },
-      says: "all volumes that move fit its disk",
+      says: "the volumes that move fit on the new machine's disk",
     };
   }
 
-  /** @param moving  they may be on their way */
+  /** @param moving  some volumes may be partly moved */
   volumesListed(moving = false): Requirement {
     const { claims, oldNodes: nodes } = this.#settings;
     return {
       condition: "volumes-listed",
       with: { nodes, claims, ...(moving ? { moving } : {}) },
-      says: "no volume on an old machine's own disk is forgotten",
+      says: "the config lists every volume on an old machine's local disk",
     };
   }
 
@@ -97,7 +93,7 @@ export class Demands {
     return {
       condition: "volumes-listed",
       with: { nodes: [node], claims: [] },
-      says: `no claim has its volume on ${node} only`,
+      says: `no claim's volume exists only on ${node}`,
     };
   }
 
@@ -124,16 +120,16 @@ export class Demands {
     return {
       condition: "nodes-labelled",
       with: { key, values: Object.fromEntries(nodes.map((node) => [node, value])) },
-      says: `${nodes.join(", ")} has the label ${key}=${value}`,
+      says: `the label ${key}=${value} is on ${nodes.join(", ")}`,
     };
   }
 
-  calledByName(): Requirement {
+  kubeconfigUsesName(): Requirement {
     const { name, port } = this.#settings.api;
     return {
       condition: "called-by",
       with: { host: name, port },
-      says: `the stack's kubeconfig calls the cluster ${name}, not by an address`,
+      says: `the stack's kubeconfig connects to ${name}, not to an IP address`,
     };
   }
 
@@ -142,7 +138,7 @@ export class Demands {
     return {
       condition: "certificate-names",
       with: { servers: [address], names: [name] },
-      says: `the API server of ${node} answers, and its certificate has the name ${name}`,
+      says: `the API server on ${node} responds, and its certificate includes ${name}`,
     };
   }
 
@@ -150,7 +146,7 @@ export class Demands {
     return {
       condition: "kube-prism-on",
       with: { machines: this.#settings.old.map(({ address }) => address) },
-      says: "kubelets reach the API by KubePrism (told where they do not)",
+      says: "kubelets reach the API through KubePrism (warning only)",
     };
   }
 
@@ -159,15 +155,15 @@ export class Demands {
     return {
       condition: "machine-listens",
       with: { address, port, what: "the sites" },
-      says: `${node} takes connections for the sites, port ${port}`,
+      says: `${node} accepts connections for the sites on port ${port}`,
     };
   }
 
-  leadTo(names: readonly string[], { node, address }: MachineRef): Requirement {
+  namesPointTo(names: readonly string[], { node, address }: MachineRef): Requirement {
     return {
       condition: "names-lead-to",
       with: { names: [...names], address },
-      says: `every resolver leads ${names.join(", ")} to ${node} (${address})`,
+      says: `every resolver points ${names.join(", ")} to ${node} (${address})`,
     };
   }
 
@@ -187,7 +183,7 @@ export class Demands {
         issuer: named,
         alone,
       },
-      says: `every machine calls the cluster ${named}; new tokens are of this issuer${alone ? ", and no others are accepted" : ""}`,
+      says: `every machine uses the endpoint ${named}, which issues new tokens${alone ? " and is the only accepted issuer" : ""}`,
     };
   }
 
@@ -196,7 +192,7 @@ export class Demands {
     return {
       condition: "tokens-short-lived",
       with: { seconds, restarts: !overlap || config.endpoint.restartSlowPods },
-      says: `kubelets renew every token within ${Math.round(seconds / 60)} minutes (a warning only)`,
+      says: `kubelets renew every token within ${Math.round(seconds / 60)} minutes (warning only)`,
     };
   }
 
@@ -214,40 +210,39 @@ export class Demands {
     return {
       condition: "tokens-renewed",
       with: { issuer: named },
-      says: `every pod's token is of ${named}, and accepted`,
+      says: `every pod's token was issued by ${named} and is accepted`,
     };
   }
 
   joinConfig(): Requirement {
-    const { controlPlane, new: fresh, oldNodes, config } = this.#settings;
+    const { controlPlane, new: newMachine, oldNodes, config } = this.#settings;
     return {
       condition: "join-config-fits",
       with: {
         machine: controlPlane.address,
-        node: fresh.node,
-        address: fresh.address,
+        node: newMachine.node,
+        address: newMachine.address,
         taken: oldNodes,
         release: config.talos.version,
       },
-      says: `the config of ${fresh.node} is valid, has this cluster's keys and etcd settings, and its own name and addresses`,
+      says: `the config of ${newMachine.node} is valid, has this cluster's keys and etcd settings, and uses a unique name and addresses`,
     };
   }
 
   nodeSize(): Requirement {
-    const { size, new: fresh } = this.#settings;
+    const { size, new: newMachine } = this.#settings;
     return {
       condition: "node-size",
-      with: { node: fresh.node, cpuMillis: size.cpuCores * 1_000, memoryBytes: size.memoryBytes },
-      says: `${fresh.node} is as large as ordered`,
+      with: { node: newMachine.node, cpuMillis: size.cpuCores * 1_000, memoryBytes: size.memoryBytes },
+      says: `${newMachine.node} is as large as ordered`,
     };
   }
 
-  /** Never in the way: it counts. */
-  twoVoters(): Requirement {
+  twoVotersReport(): Requirement {
     return {
       condition: "two-voters",
       with: { node: this.#settings.new.node },
-      says: "how long etcd has needed both voters (told, never in the way)",
+      says: "how long etcd has needed both voters (report only)",
     };
   }
 
@@ -255,16 +250,16 @@ export class Demands {
     return {
       condition: "claims-free",
       with: { volumes: [...this.#settings.config.volumes] },
-      says: "nobody uses the volumes but the applications that are stopped for them",
+      says: "only the applications that will be stopped use the volumes",
     };
   }
 
   claimsMoved(): Requirement {
-    const { claims, new: fresh } = this.#settings;
+    const { claims, new: newMachine } = this.#settings;
     return {
       condition: "claims-on",
-      with: { claims, node: fresh.node },
-      says: `every claim has its volume on ${fresh.node}`,
+      with: { claims, node: newMachine.node },
+      says: `every claim's volume is on ${newMachine.node}`,
     };
   }
 
@@ -273,7 +268,7 @@ export class Demands {
     return {
       condition: "pinned-moved",
       with: { ...config.pin, nodes: oldNodes },
-      says: "no pinned pod is on an old machine, or without a place",
+      says: "no pinned pod is on an old machine or unscheduled",
     };
   }
 
@@ -281,7 +276,7 @@ export class Demands {
     return {
       condition: "copies-kept",
       with: { machines: [...machines], lose: [...this.#settings.config.keep.lose] },
-      says: "no old volume lies on a partition that the reset wipes or locks",
+      says: "no old volume is on a partition that the reset wipes or locks",
     };
   }
 
@@ -295,16 +290,16 @@ export class Demands {
   }
 
   drainAllowed(nodes: readonly string[]): Requirement {
-    return {
-      condition: "drain-allowed",
-      with: { nodes: [...nodes], acknowledge: [...this.#settings.config.acknowledge] },
-      says: `every pod on ${nodes.join(", ")} may be evicted, and no budget forbids it for good`,
-    };
+    return drainAllowed(nodes, this.#settings.config.acknowledge);
   }
 
-  gone(machines: readonly MachineRef[]): Requirement {
+  nodesGone(machines: readonly MachineRef[]): Requirement {
     const nodes = machines.map(({ node }) => node);
-    return { condition: "nodes-gone", with: { nodes }, says: `${nodes.join(", ")} is no node any more` };
+    return {
+      condition: "nodes-gone",
+      with: { nodes },
+      says: `the cluster no longer has ${nodes.join(", ")}`,
+    };
   }
 
   keptUntil(): Requirement {
@@ -312,7 +307,7 @@ export class Demands {
     return {
       condition: "kept-until",
       with: { date: config.keep.until, machines: oldNodes },
-      says: `the old disks stay until ${config.keep.until} (told when it is over)`,
+      says: `the old disks are kept until ${config.keep.until} (reported once that date has passed)`,
     };
   }
 }

@@ -1,28 +1,28 @@
-/** The plan `server`: a Talos cluster from small machines to one dedicated server; same etcd, same certificates. */
+/** The plan `server` moves a Talos cluster from small machines to one dedicated server, keeping its etcd and certificates. */
 import { existsSync } from "node:fs";
-import { refuse, type Finding } from "../../analysis/finding.ts";
-import { forecastDrain } from "../../analysis/drain/forecast.ts";
-import { forecastText } from "../../analysis/drain/forecast-text.ts";
-import type { World } from "../../analysis/world.ts";
+import { defineRule, type Finding } from "../../analysis/finding.ts";
 import { serverConfigFindings } from "../../analysis/server/config-findings.ts";
-import { gibibytes } from "../../analysis/server/capacity.ts";
-import { volumeOf } from "../../analysis/server/volumes.ts";
 import { expandHome } from "../../cluster/connect.ts";
 import type { ServerStackConfig } from "../../config/stack.ts";
 import type { PlanDefinition } from "../plan.ts";
-import type { Stage } from "../stage.ts";
-import { Work } from "./commands.ts";
+import { resolveStage, type Stage } from "../stage.ts";
 import { Demands } from "./demands.ts";
+import { ORDER } from "./order.ts";
 import { declareRecords } from "./records.ts";
+import { runIn } from "./run.ts";
 import { Settings } from "./settings.ts";
-import { FIRST_STAGE, serverStages } from "./stages.ts";
+
+const SERVER_FILE = defineRule({
+  code: "SERVER-FILE",
+  severity: "refuse",
+  rule: "the files that commands authenticate with must exist before the plan starts",
+  repair: "set the path to an existing file",
+});
 
 export function serverPlan({ server: config }: ServerStackConfig): PlanDefinition {
   const settings = new Settings(config);
-  const work = new Work(settings);
-  const demands = new Demands(settings);
   return {
-    firstStage: FIRST_STAGE,
+    firstStage: ORDER[0].name,
     findings: [...serverConfigFindings(config), ...fileFindings(settings)],
     makesOnce: false,
     make: () => ({
@@ -32,27 +32,18 @@ export function serverPlan({ server: config }: ServerStackConfig): PlanDefinitio
         verify: config.verify,
         reads: settings.reads,
         backOneByOne: true,
-        stand: (standing) => declareRecords(settings, standing),
-        compose: (frame) => {
-          work.forward(frame);
-        },
-        undo: (frame) => {
-          work.back(frame);
-        },
-        undone: (frame) => {
-          work.afterRecords(frame);
-        },
-        undoDemands: ({ name }) =>
-          name === "join"
-            ? [demands.mayJoin(), demands.noVolumeOn(settings.new), demands.drainAllowed([settings.new.node])]
-            : [],
-        foresee: (stage, world) => foresee(settings, stage, world),
+        declare: (declaration) => declareRecords(settings, declaration),
       },
     }),
   };
 }
 
-/** What commands read at the operator's machine: a missing one would be found out half-way. */
+export function serverStages(settings: Settings): readonly Stage[] {
+  const context = { config: settings.config, settings, need: new Demands(settings) };
+  return ORDER.map((stage) => resolveStage(stage, context, (frame) => runIn(frame, settings)));
+}
+
+/** Commands read these files on the operator's machine. A missing file would otherwise show up halfway through the plan. */
 function fileFindings({ config }: Settings): Finding[] {
   const files = {
     "talos.config": config.talos.config,
@@ -63,33 +54,8 @@ function fileFindings({ config }: Settings): Finding[] {
   return Object.entries(files)
     .filter(([, file]) => !existsSync(expandHome(file)))
     .map(([setting, file]) =>
-      refuse(
-        "SERVER-FILE",
-        `cluster-migration:server.${setting}`,
-        `there is no file '${file}'`,
-        "what the commands authenticate with is there before anything is planned",
-        `pulumi config set --path 'server.${setting}' FILE`,
-      ),
+      SERVER_FILE(`cluster-migration:server.${setting}`, `there is no file '${file}'`, {
+        repair: `pulumi config set --path 'server.${setting}' FILE`,
+      }),
     );
-}
-
-function foresee(settings: Settings, stage: Stage, { inventory }: World): readonly string[] {
-  const { config, controlPlane, new: fresh } = settings;
-  if (stage.name === "volumes") {
-    return config.volumes.map(({ claim, application }) => {
-      const volume = volumeOf(inventory, claim);
-      const size = volume?.bytes === undefined ? "unknown size" : gibibytes(volume.bytes);
-      return `${application} is stopped for ${claim} (${size}), from ${volume?.name ?? "no volume"} to ${fresh.node}`;
-    });
-  }
-  const emptied =
-    stage.name === "handover"
-      ? [controlPlane.node]
-      : stage.name === "workers"
-        ? config.machines.workers.map(({ node }) => node)
-        : [];
-  if (emptied.length === 0) return [];
-  return forecastText(
-    forecastDrain(inventory, emptied, { ...config.drain, acknowledged: config.acknowledge }),
-  );
 }

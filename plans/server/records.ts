@@ -1,14 +1,17 @@
-/** The DNS records at a stage, where their zone is in Route 53: addresses of the old machines, then of the new one. */
+/** Declares the DNS records if their zone is in Route 53. They point to the old machines at first, and later to the new one. */
 import type * as pulumi from "@pulumi/pulumi";
 import { Provider } from "../../components/aws.ts";
 import { DnsRecords } from "../../components/dns-records.ts";
 import { keepExisting } from "../../components/keep-existing.ts";
-import type { Standing } from "../plan.ts";
+import type { Declaration } from "../plan.ts";
+import { reached } from "./order.ts";
 import type { Settings } from "./settings.ts";
-import { reached } from "./stages.ts";
 
-export function declareRecords(settings: Settings, { stage, after }: Standing): readonly pulumi.Resource[] {
-  const { config, controlPlane, new: fresh } = settings;
+export function declareRecords(
+  settings: Settings,
+  { stage, after }: Declaration,
+): readonly pulumi.Resource[] {
+  const { config, controlPlane } = settings;
   const { zoneId, region, endpoint, ttlSeconds } = config.dns;
   if (zoneId === undefined || !reached(stage.name, "provider")) return [];
   const provider = new Provider("aws", {
@@ -17,7 +20,6 @@ export function declareRecords(settings: Settings, { stage, after }: Standing): 
       ? {}
       : { endpoints: [{ route53: endpoint, sts: endpoint }], skipMetadataApiCheck: true }),
   });
-  const [sitesToday = controlPlane] = config.machines.workers;
   const records = (name: string, names: readonly string[], target: string): readonly pulumi.Resource[] =>
     new DnsRecords(
       name,
@@ -25,26 +27,30 @@ export function declareRecords(settings: Settings, { stage, after }: Standing): 
       {
         providers: { aws: provider },
         dependsOn: [...after],
-        transformations: [adopted(zoneId), keepExisting],
+        transformations: [importRecords(zoneId), keepExisting],
       },
     ).resources;
   return [
     ...records(
       "api",
       [config.endpoint.name],
-      (reached(stage.name, "address") ? fresh : controlPlane).address,
+      (reached(stage.name, "address") ? settings.new : controlPlane).address,
     ),
     ...(config.sites.length === 0
       ? []
-      : records("sites", config.sites, (reached(stage.name, "sites-dns") ? fresh : sitesToday).address)),
+      : records(
+          "sites",
+          config.sites,
+          (reached(stage.name, "sites-dns") ? settings.new : settings.oldSiteMachine).address,
+        )),
   ];
 }
 
 /**
- * They exist: the first `up` that declares them takes them over, and whoever declares them no more lets them go as they are. The id is
- * zone, name and type (pulumi-aws, route53.Record: import).
+ * The records already exist. The first `up` that declares them imports them, and they are retained when the program stops
+ * declaring them. The import id is zone, name and type (pulumi-aws, route53.Record: import).
  */
-const adopted =
+const importRecords =
   (zoneId: string): pulumi.ResourceTransformation =>
   ({ type, props, opts }) => {
     if (type !== "aws:route53/record:Record") return undefined;

@@ -1,14 +1,13 @@
-/** What the config of plan `server` means: machines, URLs, how each thing is reached. Pure. */
+/** Values derived from the config of plan `server`: machines, URLs and connection settings. Pure. */
 import type { z } from "zod";
+import type { SteadySpec } from "../../analysis/documents/steady.ts";
 import { RENEWAL_WAIT_SECONDS } from "../../analysis/server/token-life.ts";
 import type { EtcdAccess } from "../../cluster/etcd/tool.ts";
 import type { ApiPlace, MachineRef } from "../../cluster/talos/machines.ts";
 import type { TalosAccess } from "../../cluster/talos/talosctl.ts";
 import { milliValue, wholeValue } from "../../cluster/quantity.ts";
 import { RELEASE_ISSUER, releaseIdentity, type ServerConfig } from "../../config/server.ts";
-import type { Reads } from "../plan.ts";
-
-type Spec<Schema extends z.ZodType> = z.input<Schema>;
+import type { Reads } from "../../cluster/world.ts";
 
 export class Settings {
   readonly config: ServerConfig;
@@ -21,24 +20,51 @@ export class Settings {
     return this.config.machines.controlPlane;
   }
 
+  get workers(): readonly MachineRef[] {
+    return this.config.machines.workers;
+  }
+
+  get workerNodes(): string[] {
+    return this.workers.map(({ node }) => node);
+  }
+
   get new(): MachineRef {
     const { node, address } = this.config.machines.new;
     return { node, address };
   }
 
-  /** All that will be left behind, the control plane first. */
+  /** The old machines, control plane first. */
   get old(): readonly MachineRef[] {
-    return [this.controlPlane, ...this.config.machines.workers];
+    return [this.controlPlane, ...this.workers];
   }
 
   get oldNodes(): string[] {
     return this.old.map(({ node }) => node);
   }
 
-  /** Where pinned applications are until they move: the workers, or the one machine that there is. */
+  /** The nodes that run pinned applications until they move: the workers, or the control plane if there are none. */
   get pinnedNodes(): string[] {
-    const workers = this.config.machines.workers.map(({ node }) => node);
-    return workers.length > 0 ? workers : [this.controlPlane.node];
+    return this.workers.length > 0 ? this.workerNodes : [this.controlPlane.node];
+  }
+
+  /** The old machine that the sites' DNS records point to. */
+  get oldSiteMachine(): MachineRef {
+    return this.workers[0] ?? this.controlPlane;
+  }
+
+  /** The zone is not in Route 53, so the user changes the records. */
+  get manualDns(): boolean {
+    return this.config.dns.zoneId === undefined;
+  }
+
+  get steady(): SteadySpec {
+    const { gateTimeoutSeconds: _, ...steady } = this.config.verify;
+    return steady;
+  }
+
+  /** Like `steady`, but with a timeout of at least `seconds`. */
+  steadyForAtLeast(seconds: number): SteadySpec {
+    return { ...this.steady, timeoutSeconds: Math.max(seconds, this.steady.timeoutSeconds) };
   }
 
   get claims(): string[] {
@@ -49,13 +75,13 @@ export class Settings {
     return [...new Set(this.config.volumes.map(({ application }) => application))];
   }
 
-  /** URLs of the API: by the address that will be gone, and by the name that stays, which will be the issuer of tokens too. */
+  /** The API's old URL, by address, and its new URL, by name. The new URL also becomes the token issuer. */
   get endpoints(): { readonly former: string; readonly named: string } {
     const { name, port } = this.config.endpoint;
     return { former: `https://${this.controlPlane.address}:${port}`, named: `https://${name}:${port}` };
   }
 
-  /** Whoever was accepted before stays so while tokens are renewed. Who that is the old machine's own config tells, no setting. */
+  /** The old issuers stay accepted while tokens are renewed. They are read from the old machine's config, not from a setting. */
   get overlap(): boolean {
     return this.config.endpoint.issuers === "overlap";
   }
@@ -69,22 +95,22 @@ export class Settings {
     return { name, port };
   }
 
-  get talos(): Spec<typeof TalosAccess> {
+  get talos(): z.input<typeof TalosAccess> {
     const { config, context } = this.config.talos;
     return {
       config,
       ...(context === undefined ? {} : { context }),
       controlPlanes: [this.controlPlane.address, this.new.address],
-      workers: this.config.machines.workers.map(({ address }) => address),
+      workers: this.workers.map(({ address }) => address),
     };
   }
 
-  /** Members on these machines; one that has none is left out of the answer. */
-  etcd(...machines: readonly MachineRef[]): Spec<typeof EtcdAccess> {
+  /** Access to the etcd members on these machines. Reads skip a machine that has no member. */
+  etcd(...machines: readonly MachineRef[]): z.input<typeof EtcdAccess> {
     return { endpoints: machines.map(({ address }) => address), talos: this.talos };
   }
 
-  /** Of the new machine, as ordered. */
+  /** The size of the new machine, as ordered. */
   get size(): { readonly cpuCores: number; readonly memoryBytes: number; readonly diskBytes: number } {
     const { cpu, memory, disk } = this.config.machines.new;
     return {
@@ -104,7 +130,7 @@ export class Settings {
     return [this.config.endpoint.name, ...this.config.sites];
   }
 
-  /** Node to address of its machine. */
+  /** Machine addresses by node name. */
   get addresses(): Record<string, string> {
     return Object.fromEntries([...this.old, this.new].map(({ node, address }) => [node, address]));
   }

@@ -1,23 +1,40 @@
-/** What the plan's config means for one cluster: names filled in from its nodes. Pure. */
-import type { Finding } from "../../analysis/finding.ts";
-import {
-  checkRollout,
-  planRollout,
-  RolloutError,
-  type Rollout,
-  type RolloutStage,
-} from "../../analysis/artefacts/rollout.ts";
+/** Resolves the config of plan `upgrade` against one cluster's nodes. Pure. */
+import { defineRule, type Finding } from "../../analysis/finding.ts";
+import { checkRollout, planRollout, RolloutError, type Rollout } from "../../analysis/artefacts/rollout.ts";
 import type { UpgradeConfig } from "../../config/upgrade.ts";
 import type { CarriedFacts } from "../facts.ts";
 
+const CONTROL_PLANE_UNKNOWN = defineRule({
+  code: "CONTROL-PLANE-UNKNOWN",
+  severity: "refuse",
+  rule: "the control-plane machines must be known, because they are upgraded first, starting with `kubeadm upgrade apply` on one of them",
+  repair: "list them in upgrade order: pulumi config set --path 'upgrade.controlPlane[0]' NODE",
+});
+
+const CONTROL_PLANE_LIST = defineRule({
+  code: "CONTROL-PLANE-LIST",
+  severity: "refuse",
+  rule: "upgrade.controlPlane must list every control-plane machine exactly once; all are upgraded before any kubelet, because no kubelet may be newer than an API server",
+  repair: "add the missing machines and remove duplicates",
+});
+
+const ROLLOUT_IMPOSSIBLE = defineRule({
+  code: "ROLLOUT-IMPOSSIBLE",
+  severity: "refuse",
+  rule: "a rollout is one canary node, followed by batches that contain every other node exactly once",
+  repair: "set a canary and the batches, or the batch sizes, or neither",
+});
+
+const CONTROL_PLANE_KEY = "cluster-migration:upgrade.controlPlane";
+
 export interface Settings {
   readonly config: UpgradeConfig;
-  /** Machines of the control plane, in the order in which they are upgraded. */
+  /** The control-plane nodes, in upgrade order. */
   readonly controlPlane: readonly string[];
   readonly rollout: Rollout;
 }
 
-/** Settings, or everything that is wrong with the config on these nodes. */
+/** Returns the settings, or every problem that the config has with these nodes. */
 export function settle(
   config: UpgradeConfig,
   facts: CarriedFacts,
@@ -29,17 +46,15 @@ export function settle(
   const controlPlane =
     config.controlPlane ?? facts.nodes.filter((node) => node.controlPlane).map((node) => node.name);
   if (controlPlane.length === 0) {
-    problems.push({
-      code: "CONTROL-PLANE-UNKNOWN",
-      severity: "refuse",
-      subject: "cluster-migration:upgrade.controlPlane",
-      message: "no node carries the label node-role.kubernetes.io/control-plane, and the config names none",
-      rule: "the machines of the control plane are upgraded first, the first of them by `kubeadm upgrade apply`",
-      repair: "name them in order: pulumi config set --path 'upgrade.controlPlane[0]' NODE",
-    });
+    problems.push(
+      CONTROL_PLANE_UNKNOWN(
+        CONTROL_PLANE_KEY,
+        "no node has the label node-role.kubernetes.io/control-plane, and the config names none",
+      ),
+    );
   }
   problems.push(...controlPlaneFindings(config, facts));
-  const rollout = plan(config, facts, problems);
+  const rollout = tryRollout(config, facts, problems);
   if (rollout === null) return { ok: false, problems };
   problems.push(
     ...checkRollout(rollout, names).map((finding) => ({
@@ -52,7 +67,7 @@ export function settle(
     : { ok: true, settings: { config, controlPlane, rollout } };
 }
 
-/** What is wrong with the config whatever else is in the cluster: as if it had the nodes that the config names. */
+/** Finds config problems without a cluster, by assuming that it has exactly the nodes that the config names. */
 export function ownProblems(config: UpgradeConfig): readonly Finding[] {
   const { canary, batches } = config.rollout;
   const named = [config.drill.node, ...(config.controlPlane ?? []), canary ?? [], batches ?? []].flat(2);
@@ -62,42 +77,36 @@ export function ownProblems(config: UpgradeConfig): readonly Finding[] {
     controlPlane: config.controlPlane?.includes(name) ?? name === config.drill.node,
     kubeletVersion: "",
   }));
-  // Sizes of batches are held against the number of all nodes.
+  // Batch sizes cannot be validated without the real number of nodes.
   const rollout = batches === undefined ? {} : config.rollout;
-  const settled = settle({ ...config, rollout }, { clusterUid: "", serverVersion: "", nodes });
-  return settled.ok ? [] : settled.problems;
+  const resolved = settle({ ...config, rollout }, { clusterUid: "", serverVersion: "", nodes });
+  return resolved.ok ? [] : resolved.problems;
 }
 
-/** A list in the config is the whole control plane, each machine once. */
 function controlPlaneFindings({ controlPlane }: UpgradeConfig, facts: CarriedFacts): Finding[] {
   if (controlPlane === undefined) return [];
-  const finding = (subject: string, message: string, rule: string, repair: string): Finding => ({
-    code: "CONTROL-PLANE-LIST",
-    severity: "refuse",
-    subject: `cluster-migration:upgrade.controlPlane${subject}`,
-    message,
-    rule,
-    repair,
-  });
   const repeated = controlPlane.flatMap((name, index) =>
     controlPlane.indexOf(name) < index
-      ? [finding(`[${index}]`, `repeats '${name}'`, "each machine of the control plane once", "remove it")]
+      ? [
+          CONTROL_PLANE_LIST(`${CONTROL_PLANE_KEY}[${index}]`, `repeats '${name}'`, {
+            repair: "remove the duplicate",
+          }),
+        ]
       : [],
   );
-  const left = facts.nodes.filter((node) => node.controlPlane && !controlPlane.includes(node.name));
-  const missing = left.map(({ name }) =>
-    finding(
-      "",
-      `leaves out '${name}', which carries the label node-role.kubernetes.io/control-plane`,
-      "a control plane is upgraded on all of its machines before any kubelet: no kubelet may be newer than an API server",
-      `pulumi config set --path 'upgrade.controlPlane[${controlPlane.length}]' ${name}`,
+  const unlisted = facts.nodes.filter((node) => node.controlPlane && !controlPlane.includes(node.name));
+  const missing = unlisted.map(({ name }) =>
+    CONTROL_PLANE_LIST(
+      CONTROL_PLANE_KEY,
+      `leaves out '${name}', which has the label node-role.kubernetes.io/control-plane`,
+      { repair: `pulumi config set --path 'upgrade.controlPlane[${controlPlane.length}]' ${name}` },
     ),
   );
   return [...repeated, ...missing];
 }
 
-/** Null, and a problem, where no rollout can be made at all. */
-function plan(config: UpgradeConfig, facts: CarriedFacts, problems: Finding[]): Rollout | null {
+/** If no rollout is possible, adds the reason to `problems` and returns null. */
+function tryRollout(config: UpgradeConfig, facts: CarriedFacts, problems: Finding[]): Rollout | null {
   const { canary, batches, batchSizes } = config.rollout;
   const nodes = facts.nodes.map(({ name }) => ({ name, controlPlane: isControlPlane(config, facts, name) }));
   try {
@@ -108,14 +117,7 @@ function plan(config: UpgradeConfig, facts: CarriedFacts, problems: Finding[]): 
     });
   } catch (error) {
     if (!(error instanceof RolloutError)) throw error;
-    problems.push({
-      code: "ROLLOUT-IMPOSSIBLE",
-      severity: "refuse",
-      subject: "cluster-migration:upgrade.rollout",
-      message: error.message,
-      rule: "a canary of one node, then batches that hold every other node once",
-      repair: "name a canary and the batches, or their sizes, or neither",
-    });
+    problems.push(ROLLOUT_IMPOSSIBLE("cluster-migration:upgrade.rollout", error.message));
     return null;
   }
 }
@@ -130,8 +132,8 @@ function isControlPlane(config: UpgradeConfig, facts: CarriedFacts, name: string
 export const acceptedEtcd = ({ etcd }: UpgradeConfig): { acceptEtcdFrom?: string } =>
   etcd.acceptUpgradeFrom === undefined ? {} : { acceptEtcdFrom: etcd.acceptUpgradeFrom };
 
-/** Stages of the rollout that come before this one. */
-export function rolloutBefore(settings: Settings, stage: string): readonly RolloutStage[] {
-  const index = settings.rollout.stages.findIndex((one) => one.stage === stage);
-  return settings.rollout.stages.slice(0, index === -1 ? settings.rollout.stages.length : index);
+/** The part of `upgrade.etcd` that says how to connect. */
+export function etcdAccess({ etcd }: UpgradeConfig) {
+  const { maxSnapshotAgeMinutes: _, acceptUpgradeFrom: __, ...access } = etcd;
+  return access;
 }

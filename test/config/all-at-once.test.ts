@@ -38,9 +38,9 @@ describe("beside a malformed one", () => {
 
 describe("a value of the wrong form", () => {
   it.each<[string, Tree, string]>([
-    ["a range without its length", { pods: "10.244.0.0" }, "an IPv4 range in CIDR form"],
+    ["a range without its length", { pods: "10.244.0.0" }, "an IPv4 CIDR"],
     ["an endpoint without scheme", { "etcd.endpoints": ["10.0.0.1:237999"] }, "with scheme and port"],
-    ["a name too long, in capitals", { "pools.0.name": "A".repeat(64) }, "a short name of its own"],
+    ["a name too long, in capitals", { "pools.0.name": "A".repeat(64) }, "a short, unique name"],
   ])("%s is told once, by its own rule", (_, changes, rule) => {
     const [finding, ...others] = judged(changed(changes)).filter(({ code }) => code === "CONFIG-VALUE");
     expect(others).toEqual([]);
@@ -48,16 +48,16 @@ describe("a value of the wrong form", () => {
   });
 
   it.each<[string, unknown, string]>([
-    ["pools.0.name", 1000, "1000 is a number, not a text: it lacks its quotes"],
-    ["pools.0.labels", { spot: true }, "true is true or false, not a text: it lacks its quotes"],
-    ["clusterTag", 2026, "2026 is a number, not a text: it lacks its quotes"],
-    ["suffix", -2, "-2 is a number, not a text: it lacks its quotes"],
+    ["pools.0.name", 1000, "1000 is a number, not a string; put it in quotes"],
+    ["pools.0.labels", { spot: true }, "true is true or false, not a string; put it in quotes"],
+    ["clusterTag", 2026, "2026 is a number, not a string; put it in quotes"],
+    ["suffix", -2, "-2 is a number, not a string; put it in quotes"],
     // Quotes would not mend these.
-    ["pods", 10.244, "10.244 is a number, not a text"],
-    ["dns.zone", 7, "7 is a number, not a text"],
-    ["ingress.nodePort", "30443", '"30443" is a text, not a number: take its quotes away'],
-    ["ingress.internal", "true", '"true" is a text, not true or false: take its quotes away'],
-    ["ingress.nodePort", "0", '"0" is a text, not a number'],
+    ["pods", 10.244, "10.244 is a number, not a string"],
+    ["dns.zone", 7, "7 is a number, not a string"],
+    ["ingress.nodePort", "30443", '"30443" is a string, not a number; remove the quotes'],
+    ["ingress.internal", "true", '"true" is a string, not true or false; remove the quotes'],
+    ["ingress.nodePort", "0", '"0" is a string, not a number'],
   ])("%s: %j lacks its quotes or has them, if that is all", (path, value, message) => {
     expect(judged(changed({ [path]: value })).map((one) => one.message)).toContain(message);
   });
@@ -86,7 +86,7 @@ it("a part of a group that was set without --path is told how", () => {
 
 it("a group that may be left out says so where it is empty", () => {
   expect(judged(changed({ drain: null })).map(({ repair }) => repair)).toEqual([
-    "set its parts: pulumi config set --path 'vpc.drain.acknowledge' …; or leave it out",
+    "set its keys: pulumi config set --path 'vpc.drain.acknowledge' …; or leave it out",
   ]);
 });
 
@@ -144,7 +144,7 @@ describe("plan server", () => {
       });
       expect(others).toEqual([]);
       expect(problem).toMatchObject({
-        message: '"https://…@metrics.example.com" does not fit',
+        message: '"https://…@metrics.example.com" is not valid',
         rule: "the URL of Prometheus, without user and password",
       });
     },
@@ -156,7 +156,7 @@ describe("plan server", () => {
 
   it("says what a quantity is", () => {
     expect(server({ "machines.new.memory": "64 GB" })).toEqual([
-      expect.stringContaining("a quantity as Kubernetes writes them"),
+      expect.stringContaining("a Kubernetes quantity"),
     ]);
   });
 

@@ -99,59 +99,59 @@ group("unknown keys", () => {
     const finding = only(input);
     expect(finding.code).toBe("CONFIG-UNKNOWN-KEY");
     expect(finding.subject).toBe(`${NAMESPACE}:${path}`);
-    expect(finding.rule).toMatch(/^known here: \w+/);
+    expect(finding.rule).toMatch(/^valid keys: \w+/);
     expect(finding.repair).toBe(
-      suggestion === null ? "remove it" : `did you mean '${suggestion}'? Otherwise remove it`,
+      suggestion === null ? "remove the key" : `did you mean '${suggestion}'? Otherwise remove it`,
     );
   });
 });
 
 group("wrong values", () => {
   it.each<[string, Record<string, string>, string, string]>([
-    ["an unquoted 1.30", upgrade({ target: 1.3 }), "upgrade.target", "1.3 is a number, not a text"],
+    ["an unquoted 1.30", upgrade({ target: 1.3 }), "upgrade.target", "1.3 is a number, not a string"],
     [
       "a target of a vendor",
       upgrade({ target: "v1.34.1-eks-3abbec1" }),
       "upgrade.target",
-      '"v1.34.1-eks-3abbec1" does not fit',
+      '"v1.34.1-eks-3abbec1" is not valid',
     ],
-    ["a target of k3s", upgrade({ target: "v1.33.5+k3s1" }), "upgrade.target", '"v1.33.5+k3s1" does not fit'],
+    ["a target of k3s", upgrade({ target: "v1.33.5+k3s1" }), "upgrade.target", '"v1.33.5+k3s1" is not valid'],
     [
       "a way to the machines that names none of them",
       upgrade({ machine: { exec: ["ssh", "bastion"] } }),
       "upgrade.machine.exec",
-      '["ssh","bastion"] does not fit',
+      '["ssh","bastion"] is not valid',
     ],
     [
       "a misspelt placeholder",
       upgrade({ machine: { exec: ["ssh", "{node}", "{nod}"] } }),
       "upgrade.machine.exec[2]",
-      '"{nod}" does not fit',
+      '"{nod}" is not valid',
     ],
     [
       "successes that do not fit into the time",
       upgrade({ verify: { successes: 5, intervalSeconds: 60, timeoutSeconds: 30 } }),
       "upgrade.verify.timeoutSeconds",
-      "30 does not fit",
+      "30 is not valid",
     ],
-    ["a target without patch", upgrade({ target: "1.35" }), "upgrade.target", '"1.35" does not fit'],
+    ["a target without patch", upgrade({ target: "1.35" }), "upgrade.target", '"1.35" is not valid'],
     [
       "a target with a line end",
       upgrade({ target: "v1.35.4\n" }),
       "upgrade.target",
-      '"v1.35.4\\n" does not fit',
+      '"v1.35.4\\n" is not valid',
     ],
     [
       "a node that is no name",
       upgrade({ drill: { node: "lab_node" } }),
       "upgrade.drill.node",
-      '"lab_node" does not fit',
+      '"lab_node" is not valid',
     ],
     [
-      "a text for a number",
+      "a string for a number",
       upgrade({ drill: { node: "a", replicas: "3" } }),
       "upgrade.drill.replicas",
-      '"3" is a text, not a number: take its quotes away',
+      '"3" is a string, not a number; remove the quotes',
     ],
     [
       "half a replica",
@@ -163,97 +163,97 @@ group("wrong values", () => {
       "nobody available",
       upgrade({ drill: { node: "a", minAvailable: 0 } }),
       "upgrade.drill.minAvailable",
-      "0 does not fit",
+      "0 is not valid",
     ],
     [
       "minAvailable = replicas",
       upgrade({ drill: { node: "a", minAvailable: 3 } }),
       "upgrade.drill.minAvailable",
-      "3 does not fit",
+      "3 is not valid",
     ],
     [
       "minAvailable > replicas",
       upgrade({ drill: { node: "a", replicas: 2, minAvailable: 5 } }),
       "upgrade.drill.minAvailable",
-      "5 does not fit",
+      "5 is not valid",
     ],
     [
       "the default minAvailable with fewer replicas",
       upgrade({ drill: { node: "a", replicas: 2 } }),
       "upgrade.drill.minAvailable",
-      "2 does not fit",
+      "2 is not valid",
     ],
     [
       "a command as text",
       upgrade({ machine: { exec: "ssh {node}" } }),
       "upgrade.machine.exec",
-      '"ssh {node}" is a text, not a list',
+      '"ssh {node}" is a string, not a list',
     ],
     [
       "an empty command",
       upgrade({ machine: { ...UPGRADE.machine, installKubelet: [["a"], []] } }),
       "upgrade.machine.installKubelet[1]",
-      "[] does not fit",
+      "[] is not valid",
     ],
     [
       "an endpoint without scheme",
       upgrade({ etcd: { endpoints: ["127.0.0.1:2379"] } }),
       "upgrade.etcd.endpoints[0]",
-      '"127.0.0.1:2379" does not fit',
+      '"127.0.0.1:2379" is not valid',
     ],
-    ["no endpoint", upgrade({ etcd: { endpoints: [] } }), "upgrade.etcd.endpoints", "[] does not fit"],
+    ["no endpoint", upgrade({ etcd: { endpoints: [] } }), "upgrade.etcd.endpoints", "[] is not valid"],
     [
       "an empty batch",
       upgrade({ rollout: { canary: "a", batches: [["b"], []] } }),
       "upgrade.rollout.batches[1]",
-      "[] does not fit",
+      "[] is not valid",
     ],
     [
       "a batch of none",
       upgrade({ rollout: { batchSizes: [1, 0] } }),
       "upgrade.rollout.batchSizes[1]",
-      "0 does not fit",
+      "0 is not valid",
     ],
     [
       "a pod without namespace",
       upgrade({ drain: { acknowledge: ["debug"] } }),
       "upgrade.drain.acknowledge[0]",
-      '"debug" does not fit',
+      '"debug" is not valid',
     ],
     [
       "no time at all",
       upgrade({ drain: { timeoutSeconds: 0 } }),
       "upgrade.drain.timeoutSeconds",
-      "0 does not fit",
+      "0 is not valid",
     ],
     [
       "two days",
       upgrade({ verify: { timeoutSeconds: 172_800 } }),
       "upgrade.verify.timeoutSeconds",
-      "172800 does not fit",
+      "172800 is not valid",
     ],
     [
       "an empty context",
       raw({}, { cluster: { ...CLUSTER, context: "" } }),
       "cluster.context",
-      '"" does not fit',
+      '"" is not valid',
     ],
     [
       "a name in capitals",
       raw({}, { cluster: { ...CLUSTER, name: "Prod" } }),
       "cluster.name",
-      '"Prod" does not fit',
+      '"Prod" is not valid',
     ],
     [
       "a kubeconfig's content for its path",
       raw({}, { cluster: { ...CLUSTER, kubeconfig: "apiVersion: v1\nkind: Config" } }),
       "cluster.kubeconfig",
-      '"apiVersion: v1\\nkind: Config" does not fit',
+      '"apiVersion: v1\\nkind: Config" is not valid',
     ],
-    ["another plan", raw({ [`${NAMESPACE}:plan`]: "upgrad" }), "plan", '"upgrad" does not fit'],
-    ["no stage", raw({ [`${NAMESPACE}:stage`]: "" }), "stage", '"" does not fit'],
-    ["no folder", raw({ [`${NAMESPACE}:out`]: "" }), "out", '"" does not fit'],
-    ["a text for a group", raw({ [`${NAMESPACE}:cluster`]: "prod" }), "cluster", '"prod" is not an object'],
+    ["another plan", raw({ [`${NAMESPACE}:plan`]: "upgrad" }), "plan", '"upgrad" is not valid'],
+    ["no stage", raw({ [`${NAMESPACE}:stage`]: "" }), "stage", '"" is not valid'],
+    ["no folder", raw({ [`${NAMESPACE}:out`]: "" }), "out", '"" is not valid'],
+    ["a string for a group", raw({ [`${NAMESPACE}:cluster`]: "prod" }), "cluster", '"prod" is not an object'],
     [
       "a list for a group",
       raw({ [`${NAMESPACE}:cluster`]: "[]" }),
@@ -283,7 +283,7 @@ group("wrong values", () => {
 
   it("tells why minAvailable has to be below replicas", () => {
     const finding = only(upgrade({ drill: { node: "a", minAvailable: 3 } }));
-    expect(finding.rule).toContain("the budget allows no eviction");
+    expect(finding.rule).toContain("the PodDisruptionBudget allows no eviction");
     expect(finding.repair).toBe("lower minAvailable, or raise replicas");
   });
 
@@ -316,14 +316,14 @@ group("missing parts", () => {
     const finding = only(input);
     expect(finding.code).toBe("CONFIG-MISSING");
     expect(finding.subject).toBe(`${NAMESPACE}:${path}`);
-    expect(finding.message).toBe("is not given");
+    expect(finding.message).toBe("is not set");
     expect(finding.repair).toContain(repair);
   });
 });
 
 it("settings of another plan are taken for a wrong plan", () => {
   expect(only(raw({ [`${NAMESPACE}:plan`]: "vpc" })).repair).toBe(
-    "did you mean plan 'upgrade', whose are there? Otherwise see docs/vpc.md for a complete example",
+    "did you mean plan 'upgrade', whose settings are present? Otherwise see docs/vpc.md for a complete example",
   );
 });
 

@@ -122,7 +122,7 @@ it.for<Case>([
   ],
   ["a zone that is told by half", { ...NAMES, [`${API}.zoneId`]: "Z1" }, `API-ZONE ${API}.zone`],
   [
-    "a name of the ingress, and one that is there twice",
+    "a name of the ingress, and one that is listed twice",
     {
       "dns.names": ["api.apps.example.com"],
       [`${API}.names`]: ["api.apps.example.com", "k8s.apps.example.com", "k8s.apps.example.com"],

@@ -312,7 +312,7 @@ it.for<Case>([
 });
 
 it.each([
-  ["workers.inlinePolicies", { a: "{}" }, "workers.inlinePolicies.a", "a policy's document"],
+  ["workers.inlinePolicies", { a: "{}" }, "workers.inlinePolicies.a", "a policy document"],
   [
     "new.zones",
     { "eu-central1-a": { private: "10.8.0.0/20" } },

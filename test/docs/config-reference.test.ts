@@ -125,7 +125,7 @@ function knownIn(tree: Tree): string[] {
   const rule = parsed.ok
     ? ""
     : (parsed.problems.find((one) => one.code === "CONFIG-UNKNOWN-KEY")?.rule ?? "");
-  return rule.replace("known here: ", "").split(", ");
+  return rule.replace("valid keys: ", "").split(", ");
 }
 
 /** Paths of all settings below a schema: into groups, and into what there has to be one of at least. */

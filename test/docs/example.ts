@@ -1,4 +1,4 @@
-/** The example stacks, one a plan, as the engine hands them over, and the cluster that that of `upgrade` is written for. */
+/** The example stack of each plan, and the cluster that the `upgrade` example is written for. */
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { parse as parseYaml } from "yaml";
@@ -19,7 +19,7 @@ export const EXAMPLES = {
 
 export const PLANS = Object.keys(EXAMPLES) as PlanName[];
 
-/** Texts as they are, everything else as JSON: what `pulumi.runtime.allConfig()` returns. */
+/** Returns strings unchanged and everything else as JSON, like `pulumi.runtime.allConfig()`. */
 function configOf(plan: PlanName): Record<string, string> {
   const { config } = z
     .object({ config: z.record(z.string(), z.unknown()) })
@@ -32,11 +32,11 @@ function configOf(plan: PlanName): Record<string, string> {
   );
 }
 
-/** Parsed. Throws with every problem where the file does not fit the schema. */
+/** Throws with every problem if the file does not match the schema. */
 export function exampleStack<Plan extends PlanName>(plan: Plan): Extract<StackConfig, { plan: Plan }> {
   const parsed = parseStackConfig(configOf(plan), "cluster-migration");
   if (!parsed.ok) throw new Error(parsed.problems.map(describe).join("\n"));
-  if (parsed.config.plan !== plan) throw new Error(`${EXAMPLES[plan]} is another plan's`);
+  if (parsed.config.plan !== plan) throw new Error(`${EXAMPLES[plan]} belongs to another plan`);
   return parsed.config as Extract<StackConfig, { plan: Plan }>;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Makes the part "The stages" of each plan's page from the stages themselves, for its example stack:
- * `node test/docs/stage-reference.ts` writes them anew.
+ * Generates the section "The stages" of each plan's page from the stages of its example stack.
+ * `node test/docs/stage-reference.ts [PLAN…]` rewrites the pages of the given plans, or of all plans.
  */
 import { writeFileSync } from "node:fs";
 import path from "node:path";
@@ -8,11 +8,11 @@ import { describe } from "../../analysis/finding.ts";
 import type { PlanName } from "../../config/stack.ts";
 import type { Stage } from "../../plans/stage.ts";
 import { Settings as ServerSettings } from "../../plans/server/settings.ts";
-import { serverStages } from "../../plans/server/stages.ts";
+import { serverStages } from "../../plans/server/index.ts";
 import { settle as settleUpgrade } from "../../plans/upgrade/settings.ts";
-import { upgradeStages } from "../../plans/upgrade/stages.ts";
+import { upgradeStages } from "../../plans/upgrade/index.ts";
 import { settle as settleVpc } from "../../plans/vpc/settings.ts";
-import { stagesOf } from "../../plans/vpc/parts.ts";
+import { stagesOf } from "../../plans/vpc/index.ts";
 import { exampleFacts, exampleStack, page, PLANS, ROOT } from "./example.ts";
 
 export const pageOf = (plan: PlanName): string => `docs/${plan}.md`;
@@ -30,12 +30,13 @@ export const exampleStages: Readonly<Record<PlanName, () => readonly Stage[]>> =
   vpc: () => stagesOf(settleVpc(exampleStack("vpc").vpc)),
 };
 
-/** The plan's page with this part as the program has it now. */
+/** The plan's page with the section regenerated. */
 export function withStages(plan: PlanName): string {
   const text = page(pageOf(plan));
   const begin = text.indexOf(BEGIN);
   const end = text.indexOf(END);
-  if (begin === -1 || end < begin) throw new Error(`${pageOf(plan)} has lost the marks around its stages`);
+  if (begin === -1 || end < begin)
+    throw new Error(`${pageOf(plan)} is missing the markers around its stages`);
   const sections = exampleStages[plan]().map(section).join("\n\n");
   return `${text.slice(0, begin)}${BEGIN}\n\n${sections}\n\n${text.slice(end)}`;
 }
@@ -64,5 +65,8 @@ function section(stage: Stage, index: number): string {
 
 const list = (sentences: readonly string[]): string => sentences.join("; ");
 
-if (import.meta.main)
-  for (const plan of PLANS) writeFileSync(path.join(ROOT, pageOf(plan)), withStages(plan));
+if (import.meta.main) {
+  const named = process.argv.slice(2);
+  for (const plan of PLANS.filter((name) => named.length === 0 || named.includes(name)))
+    writeFileSync(path.join(ROOT, pageOf(plan)), withStages(plan));
+}

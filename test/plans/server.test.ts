@@ -2,18 +2,17 @@
 import { describe, expect, it, test } from "vitest";
 import { judge, needsOf } from "../../analysis/conditions/index.ts";
 import { serverConfigFindings } from "../../analysis/server/config-findings.ts";
-import { COMMANDS } from "../../commands/registry.ts";
-import { traitsOf } from "../../commands/traits.ts";
+import { COMMANDS, traitsOf } from "../../commands/registry.ts";
 import type { ServerConfig } from "../../config/server.ts";
 import { parseStackConfig } from "../../config/stack.ts";
 import type { StageFrame } from "../../plans/frame.ts";
-import { Work } from "../../plans/server/commands.ts";
 import { Demands } from "../../plans/server/demands.ts";
 import { declareRecords } from "../../plans/server/records.ts";
-import { serverPlan } from "../../plans/server/index.ts";
+import { serverPlan, serverStages } from "../../plans/server/index.ts";
 import { Settings } from "../../plans/server/settings.ts";
-import { SERVER_STAGES, serverStages, type ServerStage } from "../../plans/server/stages.ts";
-import type { Standing } from "../../plans/plan.ts";
+import { SERVER_STAGES, type ServerStage } from "../../plans/server/order.ts";
+import { backGate } from "../../plans/stage.ts";
+import type { Declaration } from "../../plans/plan.ts";
 import { inventory, node } from "../analysis/facts.ts";
 import { declare } from "../components/mocks.ts";
 import { exampleStack } from "../docs/example.ts";
@@ -31,7 +30,9 @@ interface Made {
 }
 
 function commandsOf(stage: ServerStage, of = settings): { forward: Made[]; back: Made[] } {
-  const work = new Work(of);
+  const index = SERVER_STAGES.indexOf(stage);
+  const { before, after, back } = serverStages(of)[index] ?? {};
+  const target = SERVER_STAGES[index - 1] ?? stage;
   const collect = (declareAll: (frame: StageFrame) => void): Made[] => {
     const made: Made[] = [];
     declareAll({
@@ -47,11 +48,12 @@ function commandsOf(stage: ServerStage, of = settings): { forward: Made[]; back:
   };
   return {
     forward: collect((frame) => {
-      work.forward(frame);
+      before?.(frame);
+      after?.(frame);
     }),
     back: collect((frame) => {
-      work.back(frame);
-      work.afterRecords(frame);
+      back?.before(frame, target);
+      back?.after(frame, target);
     }),
   };
 }
@@ -106,7 +108,6 @@ describe("the stages", () => {
     for (const { name } of stages.filter(({ rereads }) => rereads === true))
       for (const { command } of commandsOf(name as ServerStage).forward) {
         expect(traitsOf(command).effect).toBe("looks");
-        expect(COMMANDS[command]?.mutates).toBe(false);
       }
   });
 
@@ -144,7 +145,7 @@ describe("the stages", () => {
   it("refuse a release whose talosctl does not print etcd's version", () => {
     const old = new Demands(new Settings({ ...config, talos: { ...config.talos, version: "v1.10.9" } }));
     const world = { inventory: inventory(), talos: { client: "v1.10.9", machines: [] } };
-    expect(judge(world, old.oneRelease([]))).toMatchObject([{ code: "TALOS-TOO-OLD" }]);
+    expect(judge(world, old.talosVersion([]))).toMatchObject([{ code: "TALOS-TOO-OLD" }]);
   });
 
   it("cannot be undone only where a machine is reset", () => {
@@ -191,7 +192,7 @@ describe("no machine is reset", () => {
     ["volumes", "small-1", stage("volumes").gate],
     ["handover", "small-1", stage("handover").gate],
     ["workers", "small-2", stage("workers").gate],
-    ["the way back over join", "big-1", plan.undoDemands(stage("join"), stage("image"))],
+    ["the way back over join", "big-1", backGate([stage("join")], stage("image"))],
   ] as const)("at %s while a claim has its volume on %s only, whatever may be lost", (_, on, demands) => {
     const codes = (world: ReturnType<typeof late>): string[] =>
       demands.flatMap((demand) => judge(world, demand)).map(({ code }) => code);
@@ -211,7 +212,7 @@ describe("no machine is reset", () => {
 test("records are taken over as they are, and let go so; they lead to the new machine: the sites first, the API after them", async () => {
   const at = async (stage: string) => {
     const { declared } = await declare(() =>
-      declareRecords(settings, { stage: { name: stage }, after: [] } as unknown as Standing),
+      declareRecords(settings, { stage: { name: stage }, after: [] } as unknown as Declaration),
     );
     return declared
       .filter(({ type }) => type === "aws:route53/record:Record")

@@ -25,10 +25,6 @@ const planOf = (stages: readonly Stage[]): Plan => ({
   verify: { gateTimeoutSeconds: 1, successes: 1, intervalSeconds: 1, timeoutSeconds: 1 },
   reads: {},
   backOneByOne: false,
-  compose: () => undefined,
-  undo: () => undefined,
-  undoDemands: (undone) => undone.gate,
-  foresee: (one) => [`forecast of ${one.name}`],
 });
 
 const to = (target: number, more: Partial<Transition> = {}): Transition => ({
@@ -39,11 +35,13 @@ const to = (target: number, more: Partial<Transition> = {}): Transition => ({
   ...more,
 });
 
+const forecast = () => ["forecast of b"];
+
 const sick = inventory({ nodes: [node("old-1", { ready: false })] });
 
 describe("a stage that is entered", () => {
   const told = (gate: Requirement[], seen = inventory(), more: Partial<Stage> = {}) =>
-    tell(planOf([stage("a"), stage("b", true, { gate, check: [ready], ...more })]), to(1), {
+    tell(planOf([stage("a"), stage("b", true, { gate, check: [ready], forecast, ...more })]), to(1), {
       inventory: seen,
     });
 
@@ -74,7 +72,7 @@ describe("a stage that is entered", () => {
   it("goes on with one that was begun", () => {
     const plan = planOf([stage("a"), stage("b")]);
     expect(tell(plan, to(1, { resumes: true }), { inventory: inventory() }).lines[0]).toBe(
-      "Goes on with stage 'b' (2 of 2): Does b.",
+      "Resumes stage 'b' (2 of 2): Does b.",
     );
   });
 
@@ -119,7 +117,10 @@ describe("a stack that stands still", () => {
     const told = tell(planOf([stage("a"), stage("b")]), to(0, { kind: "settled" }), {
       inventory: inventory(),
     });
-    expect(told.lines).toEqual(["Stands at stage 'a' (1 of 2).", "  Next is 'b': pulumi config set stage b"]);
+    expect(told.lines).toEqual([
+      "The stack is at stage 'a' (1 of 2).",
+      "  Next is 'b': pulumi config set stage b",
+    ]);
     expect(told.warnings).toEqual([]);
   });
 
@@ -143,7 +144,7 @@ describe("a way back", () => {
   it("is told stage by stage, in the order in which it is undone", () => {
     const told = tell(planOf(stages), to(0, { kind: "back", undo }), { inventory: inventory() });
     expect(told.lines).toEqual([
-      "Goes back to stage 'a' (1 of 3); undone, in this order:",
+      "Goes back to stage 'a' (1 of 3), undoing these stages in order:",
       "    c: c is undone",
       "    b: b is undone",
       "  afterwards (check):",
@@ -155,6 +156,6 @@ describe("a way back", () => {
     const told = tell(planOf(stages), to(0, { kind: "back", resumes: true, undo }), {
       inventory: inventory(),
     });
-    expect(told.lines[0]).toMatch(/^Goes on with the way back to stage 'a'/);
+    expect(told.lines[0]).toMatch(/^Resumes going back to stage 'a'/);
   });
 });

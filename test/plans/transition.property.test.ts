@@ -177,7 +177,7 @@ describe.each([false, true])("any walk over any stages, cut short anywhere (back
             expect(message).toMatch(/the stack (is|has) /);
             const proposed = [...repair.matchAll(/set stage (\w+)/g)].map((match) => match[1] ?? "");
             expect(proposed.length).toBeGreaterThan(0);
-            const backTo = /possible to: ([\w, ]+)/.exec(repair)?.[1]?.split(", ") ?? [];
+            const backTo = /go back to: ([\w, ]+)/.exec(repair)?.[1]?.split(", ") ?? [];
             for (const name of [...proposed, ...backTo]) {
               const again = decideAt(
                 stages,

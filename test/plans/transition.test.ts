@@ -33,7 +33,7 @@ describe("from rest", () => {
     });
     const problem = refused("a b c", at(null), "b");
     expect(problem.code).toBe("STAGE-SKIPPED");
-    expect(problem.message).toBe("the stack is new: no stage was applied yet; 'b' is 2 stages further");
+    expect(problem.message).toBe("the stack is new: no stage was applied yet; 'b' is 2 stages ahead");
     expect(problem.repair).toBe(
       "next is 'a': pulumi config set stage a; then `pulumi preview` and `pulumi up`",
     );
@@ -53,10 +53,10 @@ describe("from rest", () => {
       code: "STAGE-SKIPPED",
       severity: "refuse",
       subject: "cluster-migration:stage",
-      message: "the stack is at stage 'b'; 'd' is 2 stages further",
-      rule: "forward one stage at a time, each applied in full before the next",
+      message: "the stack is at stage 'b'; 'd' is 2 stages ahead",
+      rule: expect.stringContaining("forward one stage at a time, and each check must pass") as string,
       repair:
-        "next is 'c': pulumi config set stage c; then `pulumi preview` and `pulumi up`. Going back is possible to: a",
+        "next is 'c': pulumi config set stage c; then `pulumi preview` and `pulumi up`. You can go back to: a",
     });
   });
 
@@ -70,11 +70,10 @@ describe("from rest", () => {
     const problem = refused("a b! c d", at("c"), "a");
     expect(problem.code).toBe("STAGE-NO-WAY-BACK");
     expect(problem.message).toBe(
-      "the stack is at stage 'c'; going back to 'a' would cross 'b', which cannot be undone",
+      `the stack is at stage 'c'; going back to 'a' would cross 'b', which cannot be undone. The way back: ${WAY_BACK}`,
     );
-    expect(problem.rule).toBe(`the only way back: ${WAY_BACK}`);
     expect(problem.repair).toContain("next is 'd'");
-    expect(problem.repair).toContain("Going back is possible to: b");
+    expect(problem.repair).toContain("You can go back to: b");
   });
 
   it("goes back to a stage that cannot be undone itself", () => {
@@ -92,10 +91,9 @@ describe("names that are not right", () => {
     const problem = refused("inventory budget cordon", at("inventory"), "inventroy");
     expect(problem.code).toBe("STAGE-UNKNOWN");
     expect(problem.message).toBe(
-      "there is no stage 'inventroy' in this plan; the stack is at stage 'inventory'",
+      "there is no stage 'inventroy' in this plan; the stack is at stage 'inventory'. The stages, in order: inventory, budget, cordon",
     );
-    expect(problem.rule).toBe("the stages are, in order: inventory, budget, cordon");
-    expect(problem.repair).toMatch(/^did you mean 'inventory'\? Else: next is 'budget'/);
+    expect(problem.repair).toMatch(/^did you mean 'inventory'\? Otherwise, next is 'budget'/);
   });
 
   it("never proposes the first stage of the plan to a stack that has left it behind for good", () => {
@@ -132,13 +130,13 @@ describe("an `up` forward that was cut short", () => {
 
   it("refuses to go further forward, and offers no way back across what was begun and cannot be undone", () => {
     const problem = refused("a b! c", at("a", "b"), "c");
-    expect(problem.message).toContain("the stack has begun 'b' and not finished it");
+    expect(problem.message).toContain("the stack has begun 'b' but not finished it");
     expect(problem.repair).toContain("next is 'b'");
-    expect(problem.repair).not.toContain("Going back");
+    expect(problem.repair).not.toContain("go back");
   });
 
   it("offers the way back to the stage it came from where there is one", () => {
-    expect(refused("a b c d", at("b", "c"), "d").repair).toContain("Going back is possible to: a, b");
+    expect(refused("a b c d", at("b", "c"), "d").repair).toContain("You can go back to: a, b");
   });
 });
 
@@ -172,7 +170,7 @@ describe("a way back that was cut short", () => {
     expect(problem.code).toBe("STAGE-UNFINISHED");
     expect(problem.message).toBe("the stack is on its way back from 'd' to 'b' and is not there yet");
     expect(problem.repair).toContain("next is 'b'");
-    expect(problem.repair).toContain("Going back is possible to: a");
+    expect(problem.repair).toContain("You can go back to: a");
   });
 });
 
@@ -209,7 +207,7 @@ describe("a plan whose way back crosses one stage at a time", () => {
       problem: {
         code: "STAGE-SKIPPED",
         message: "the stack is at stage 'c'; going back to 'a' would undo 2 stages at once",
-        repair: expect.stringContaining("Going back is possible to: b") as string,
+        repair: expect.stringContaining("You can go back to: b") as string,
       },
     });
     expect(decide(plan("a b c d"), at("c"), "a").ok).toBe(true);

@@ -6,7 +6,8 @@ import type { Finding } from "../../analysis/finding.ts";
 import type { CarriedFacts } from "../../plans/facts.ts";
 import type { Stage } from "../../plans/stage.ts";
 import { settle } from "../../plans/upgrade/settings.ts";
-import { stageLabels, upgradeStages } from "../../plans/upgrade/stages.ts";
+import { upgradeStages } from "../../plans/upgrade/index.ts";
+import { stageLabels } from "../../plans/upgrade/stages/plan.ts";
 import { config, facts, lab } from "./settings.ts";
 
 function settings(more: Readonly<Record<string, unknown>> = {}, live: CarriedFacts = lab) {
@@ -247,7 +248,7 @@ describe("stages of any cluster", () => {
     fc.assert(
       fc.property(clusters, ({ live, more }) => {
         const made = settings(more, live);
-        const labels = stageLabels(made);
+        const labels = stageLabels(made.rollout);
         expect(Object.keys(labels).sort()).toEqual(live.nodes.map((node) => node.name).sort());
         expect(Object.values(labels).filter((value) => value === "canary")).toHaveLength(1);
       }),

@@ -1,26 +1,26 @@
-/** Rules that join several settings, for a config of which a part is missing or malformed: the rest is judged all the same. */
+/** Applies rules that span several settings to a config that is partly missing or malformed. */
 import type { z } from "zod";
 import { Broken } from "../analysis/support/each-sound.ts";
 import type { Finding } from "../analysis/finding.ts";
 
 /**
- * What is wrong by these rules, so that one message has every problem and not only the first kind of them. A rule that reads a
- * setting which does not fit the schema is left out: that setting is told by {@link parseStrict}.
+ * Returns the rules' findings, so that one message can list them together with the schema's.
+ * A rule that reads an invalid setting is skipped; `parseStrict` reports that setting.
  */
-export function judgeSound<T extends z.ZodType>(
+export function partialConfigFindings<T extends z.ZodType>(
   schema: T,
   input: unknown,
   rules: readonly ((settings: z.output<T>) => readonly Finding[])[],
 ): Finding[] {
-  // With what could be read, defaults filled in, whatever else is wrong: `safeParse` keeps that to itself, and a check on the whole is
-  // left out where a number is no whole one.
+  // This internal call returns the partly parsed value with its defaults. `safeParse` does not expose that value,
+  // and zod skips a refinement of the whole object if an integer field holds a fraction.
   const parsed = schema._zod.run({ value: input, issues: [] }, { async: false });
-  if (parsed instanceof Promise) throw new Error("settings are judged at once");
-  const read: unknown = parsed.value;
+  if (parsed instanceof Promise) throw new Error("config schemas must be synchronous");
+  const partial: unknown = parsed.value;
   const issues = parsed.issues.filter(({ code }) => code !== "unrecognized_keys");
   const broken = new Set(issues.map(({ path = [] }) => keyOf(path)));
-  if (typeof read !== "object" || read === null || broken.has(keyOf([]))) return [];
-  const settings = guarded(read, [], broken) as z.output<T>;
+  if (typeof partial !== "object" || partial === null || broken.has(keyOf([]))) return [];
+  const settings = guarded(partial, [], broken) as z.output<T>;
   return rules.flatMap((rule) => {
     try {
       return rule(settings);
@@ -33,7 +33,7 @@ export function judgeSound<T extends z.ZodType>(
 
 const keyOf = (path: readonly PropertyKey[]): string => JSON.stringify(path.map(String));
 
-/** The same settings; to read one that is broken throws. */
+/** Wraps the settings so that reading an invalid one throws. */
 function guarded<T extends object>(value: T, at: readonly string[], broken: ReadonlySet<string>): T {
   return new Proxy(value, {
     get(target, key) {

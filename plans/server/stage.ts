@@ -1,0 +1,17 @@
+/** Defines a stage of the plan `server`. */
+import type { ServerConfig } from "../../config/server.ts";
+import type { StageDefinition } from "../stage.ts";
+import type { Demands } from "./demands.ts";
+import type { Run } from "./run.ts";
+import type { Settings } from "./settings.ts";
+
+export interface Context {
+  readonly config: ServerConfig;
+  readonly settings: Settings;
+  readonly need: Demands;
+}
+
+type Definition<Name> = StageDefinition<Context, Run> & { readonly name: Name };
+
+export const stage = <const Name extends string>(definition: Definition<Name>): Definition<Name> =>
+  definition;
