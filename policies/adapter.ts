@@ -1,4 +1,4 @@
-/** Between rules and the engine: @pulumi/policy in, views out; verdicts in, reports out. */
+/** Adapts rules to @pulumi/policy: converts its resources to views, and verdicts to its reports. */
 import {
   Secret,
   type PolicyResource,
@@ -7,86 +7,86 @@ import {
   type ResourceValidationPolicy,
   type StackValidationPolicy,
 } from "@pulumi/policy";
-import { levelOf, type Member, type Pack } from "./packs.ts";
-import { isRecord } from "./reading.ts";
-import { messageOf, type Surroundings, type Verdict } from "./rule.ts";
+import { isObject } from "../analysis/support/json.ts";
+import { levelOf, type PackEntry, type Pack } from "./packs.ts";
+import { messageOf, type RuleContext, type Verdict } from "./rule.ts";
 import type { SecretPaths } from "./secrets.ts";
 import { settingsFrom } from "./settings.ts";
 import { StackView, type ResourceView } from "./view.ts";
 
 type Policy = ResourceValidationPolicy | StackValidationPolicy;
 
-/** @param env  of the pack's process: the engine says there what the stack's config is */
-export function toPolicies({ members }: Pack, env: Surroundings["env"], now = new Date()): Policy[] {
-  const told = new Told();
-  const surroundings = { env, settings: settingsFrom(env, now) };
-  return members.map((member) => toPolicy(member, surroundings, told));
+/** @param env  the pack's environment, in which the engine passes the stack's config */
+export function toPolicies({ members }: Pack, env: RuleContext["env"], now = new Date()): Policy[] {
+  const views = new ViewBuilder();
+  const context = { env, settings: settingsFrom(env, now) };
+  return members.map((member) => toPolicy(member, context, views));
 }
 
-function toPolicy(member: Member, surroundings: Surroundings, told: Told): Policy {
+function toPolicy(member: PackEntry, context: RuleContext, views: ViewBuilder): Policy {
   const { rule, excusable = false } = member;
   const { resource, stack } = rule;
-  const { settings } = surroundings;
-  const excused = (urn: string): boolean => excusable && settings.excuse(rule.name, urn) !== null;
-  const report = (judge: () => readonly Verdict[], say: ReportViolation): void => {
-    for (const verdict of judged(judge)) {
-      if (verdict.kind === "failed") say(verdict.message);
+  const { settings } = context;
+  const excused = (urn: string): boolean => excusable && settings.exceptionFor(rule.name, urn) !== null;
+  const report = (evaluate: () => readonly Verdict[], reportViolation: ReportViolation): void => {
+    for (const verdict of runRule(evaluate)) {
+      if (verdict.kind === "failed") reportViolation(verdict.message);
       else if (verdict.kind === "violation" && !excused(verdict.urn))
-        say(messageOf(rule, verdict), verdict.urn === "" ? undefined : verdict.urn);
+        reportViolation(messageOf(rule, verdict), verdict.urn === "" ? undefined : verdict.urn);
     }
   };
   return {
     name: rule.name,
-    description: rule.demands,
+    description: rule.description,
     enforcementLevel: levelOf(member, settings),
     ...(resource !== undefined && {
-      // Secrets reach validations unwrapped. They can be told from plain text only where a remediation sees them, which the
-      // engine asks for first, of policies of this level; none is made. A violation then counts as mandatory.
+      // Validations receive secrets unwrapped. Only a remediation can distinguish them from plain text, and the engine
+      // calls it first for policies at this level. This remediation changes nothing, and violations count as mandatory.
       ...(rule.looksAtSecrets === true && {
         enforcementLevel: "remediate" as const,
         remediateResource: (args: ResourceValidationArgs): undefined => {
-          told.secrets(args.urn, args.props);
+          views.rememberSecrets(args.urn, args.props);
         },
       }),
-      validateResource: (args: ResourceValidationArgs, say: ReportViolation) => {
-        report(() => resource(told.viewOfInputs(args), surroundings), say);
+      validateResource: (args: ResourceValidationArgs, reportViolation: ReportViolation) => {
+        report(() => resource(views.viewOfInputs(args), context), reportViolation);
       },
     }),
     ...(stack !== undefined && {
-      validateStack: ({ resources }: { resources: PolicyResource[] }, say: ReportViolation) => {
-        report(() => stack(new StackView(resources.map((one) => told.view(one))), surroundings), say);
+      validateStack: ({ resources }: { resources: PolicyResource[] }, reportViolation: ReportViolation) => {
+        report(() => stack(new StackView(resources.map((one) => views.view(one))), context), reportViolation);
       },
     }),
   };
 }
 
-type Judged = Verdict | { readonly kind: "failed"; readonly message: string };
+type Outcome = Verdict | { readonly kind: "failed"; readonly message: string };
 
-/** A rule that breaks counts as broken, never as kept. An error's message is not told: it may quote a secret. */
-function judged(judge: () => readonly Verdict[]): readonly Judged[] {
+/** A rule that throws counts as violated. The error's message is omitted because it may quote a secret. */
+function runRule(evaluate: () => readonly Verdict[]): readonly Outcome[] {
   try {
-    return judge();
+    return evaluate();
   } catch (error) {
-    const place = error instanceof Error ? (/\n\s+at (.*)/.exec(error.stack ?? "")?.[1] ?? "") : "";
+    const frame = error instanceof Error ? (/\n\s+at (.*)/.exec(error.stack ?? "")?.[1] ?? "") : "";
     const name = error instanceof Error ? error.name : typeof error;
     return [
       {
         kind: "failed",
-        message: `the rule itself failed (${name} at ${place}): nothing was decided. Please report it`,
+        message: `the rule itself failed (${name} at ${frame}), so nothing was decided. Please report this bug`,
       },
     ];
   }
 }
 
-/** What the engine has told of resources so far, call by call. */
-class Told {
+/** Builds views, and remembers between the engine's calls which inputs are secret. */
+class ViewBuilder {
   readonly #secrets = new Map<string, SecretPaths>();
 
-  secrets(urn: string, props: unknown): void {
+  rememberSecrets(urn: string, props: unknown): void {
     const paths = new Set<string>();
-    // A future @pulumi/policy may hide its raw values: then secretness is not decided, which is said.
-    if (isRecord(props) && unwrapped(props) !== props) {
-      collect(unwrapped(props), [], paths);
+    // A future @pulumi/policy may hide its raw values. Rules about secrets then report "not decided".
+    if (isObject(props) && unwrapped(props) !== props) {
+      collectSecrets(unwrapped(props), [], paths);
       this.#secrets.set(urn, paths);
     }
   }
@@ -109,7 +109,7 @@ class Told {
 
   #view(
     { urn, type, name, props, opts, provider }: PolicyResource | ResourceValidationArgs,
-    place: Pick<ResourceView, "parent" | "dependencies" | "propertyDependencies">,
+    relations: Pick<ResourceView, "parent" | "dependencies" | "propertyDependencies">,
   ): ResourceView {
     return {
       urn,
@@ -123,13 +123,13 @@ class Told {
         deleteBeforeReplace: opts.deleteBeforeReplace ?? false,
         additionalSecretOutputs: opts.additionalSecretOutputs,
       },
-      ...place,
+      ...relations,
       secrets: this.#secrets.get(urn) ?? null,
     };
   }
 }
 
-/** The value behind the proxies of @pulumi/policy (proxy.js, secret.js), which answer to these names. */
+/** The raw value behind the proxies of @pulumi/policy. The property names come from its proxy.js and secret.js. */
 function unwrapped(value: unknown): unknown {
   let inner = value;
   while (isProxied(inner)) inner = inner.__getSpecialProxyTarget;
@@ -137,14 +137,14 @@ function unwrapped(value: unknown): unknown {
 }
 
 function isProxied(value: unknown): value is { readonly __getSpecialProxyTarget: unknown } {
-  return isRecord(value) && value["__isSpecialProxy"] === true;
+  return isObject(value) && value["__isSpecialProxy"] === true;
 }
 
-function collect(value: unknown, path: readonly string[], paths: Set<string>): void {
+function collectSecrets(value: unknown, path: readonly string[], paths: Set<string>): void {
   if (value instanceof Secret) paths.add(path.join("."));
   else if (Array.isArray(value)) {
-    for (const [index, item] of value.entries()) collect(item, [...path, String(index)], paths);
-  } else if (isRecord(value)) {
-    for (const [key, item] of Object.entries(value)) collect(item, [...path, key], paths);
+    for (const [index, item] of value.entries()) collectSecrets(item, [...path, String(index)], paths);
+  } else if (isObject(value)) {
+    for (const [key, item] of Object.entries(value)) collectSecrets(item, [...path, key], paths);
   }
 }

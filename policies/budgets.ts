@@ -1,4 +1,4 @@
-/** Budgets and workloads that a stack declares, in the form that analysis/ judges. */
+/** Converts a stack's PodDisruptionBudgets and workloads to an inventory for analysis/. */
 import { z } from "zod";
 import type {
   BudgetFacts,
@@ -13,12 +13,15 @@ import type { ResourceView, StackView } from "./view.ts";
 
 export interface Declared {
   readonly inventory: Inventory;
-  /** `PodDisruptionBudget ns/name` to its resource. */
+  /** Keyed by `PodDisruptionBudget ns/name`. */
   readonly budgets: ReadonlyMap<string, ResourceView>;
   readonly undecided: readonly Undecided[];
 }
 
-/** Before Kubernetes 1.25 also of v1beta1, where an empty selector selects nothing (policy/v1beta1, PodDisruptionBudgetSpec). */
+/**
+ * Includes v1beta1 (before Kubernetes 1.25), whose empty selector selects nothing (policy/v1beta1,
+ * PodDisruptionBudgetSpec).
+ */
 const BUDGET = /:policy\/v1(beta1)?:PodDisruptionBudget$/;
 const AUTOSCALER = /^kubernetes:autoscaling\/v\w+:HorizontalPodAutoscaler$/;
 const WORKLOADS: ReadonlyMap<string, string> = new Map([
@@ -55,13 +58,13 @@ const Budget = z.object({
 const Workload = z.object({
   metadata: Metadata,
   spec: z.object({
-    // The API server makes one of none.
+    // The API server defaults this to 1.
     replicas: z.number().int().nonnegative().nullish(),
     template: z.object({ metadata: z.object({ labels: Labels.nullish() }) }),
   }),
 });
 
-/** The parts that are judged; what else a resource holds may be unknown. */
+/** The properties that the rules need. All others may be unknown. */
 const BUDGET_PARTS = [
   ["metadata", "name"],
   ["metadata", "namespace"],
@@ -77,23 +80,23 @@ const WORKLOAD_PARTS = [
   ["spec", "template", "metadata", "labels"],
 ] as const;
 
-/** What the cluster will be like when all that is declared is up: every pod there, and ready. */
-export function declared(stack: StackView): Declared {
+/** The cluster as it will be once every declared pod is running and Ready. */
+export function declaredInventory(stack: StackView): Declared {
   const unknown: Undecided[] = [];
   const workloads: WorkloadFacts[] = [];
   const pods: PodFacts[] = [];
   for (const one of stack.resources) {
     const kind = WORKLOADS.get(one.type);
-    const workload = kind === undefined ? null : parts(one, WORKLOAD_PARTS, Workload, unknown);
+    const workload = kind === undefined ? null : readParts(one, WORKLOAD_PARTS, Workload, unknown);
     if (kind === undefined || workload === null) continue;
-    const facts = workloadFacts(kind, workload, mostReplicas(stack, one, workload.metadata, unknown));
+    const facts = workloadFacts(kind, workload, maxReplicasOf(stack, one, workload.metadata, unknown));
     workloads.push(facts);
     pods.push(...podsOf(facts));
   }
   const budgets = new Map<string, ResourceView>();
   const facts: BudgetFacts[] = [];
   for (const one of stack.resources.filter(({ type }) => BUDGET.test(type))) {
-    const budget = parts(one, BUDGET_PARTS, Budget, unknown);
+    const budget = readParts(one, BUDGET_PARTS, Budget, unknown);
     if (budget === null) continue;
     budgets.set(`PodDisruptionBudget ${budget.metadata.namespace}/${budget.metadata.name}`, one);
     const selected = budgetFacts(budget);
@@ -102,19 +105,19 @@ export function declared(stack: StackView): Declared {
     );
   }
   const inventory = { cluster: { uid: "", serverVersion: "" }, nodes: [], pods, budgets: facts, workloads };
-  // Without a budget nothing is asked of a workload.
-  const asked = stack.resources.some(({ type }) => BUDGET.test(type));
-  return { inventory, budgets, undecided: asked ? unknown : [] };
+  // Unknown workload properties matter only if the stack has a budget.
+  const hasBudget = stack.resources.some(({ type }) => BUDGET.test(type));
+  return { inventory, budgets, undecided: hasBudget ? unknown : [] };
 }
 
 const selectsAll = ({ selector }: BudgetFacts): boolean =>
   selector !== null && Object.keys(selector.matchLabels).length + selector.matchExpressions.length === 0;
 
 /**
- * What an autoscaler may make of a workload, which then says nothing of its replicas itself (Kubernetes, Horizontal Pod Autoscaling):
- * a budget forbids an eviction for good only where it does so with that many. Null: it has none.
+ * The `maxReplicas` of the workload's autoscaler; null if it has none. Such a workload omits `replicas` (Kubernetes,
+ * Horizontal Pod Autoscaling), and a budget blocks eviction permanently only if it does so at the maximum.
  */
-function mostReplicas(
+function maxReplicasOf(
   stack: StackView,
   workload: ResourceView,
   { name, namespace }: z.output<typeof Metadata>,
@@ -127,19 +130,19 @@ function mostReplicas(
     )
       return false;
     const target = readText(one, "spec", "scaleTargetRef", "name");
-    if (target.state === "unknown") return stack.after(one, workload);
+    if (target.state === "unknown") return stack.dependsOn(one, workload);
     return (
       target.text === name &&
       workload.type.endsWith(`:${readText(one, "spec", "scaleTargetRef", "kind").text}`)
     );
   });
   if (scaler === undefined) return null;
-  const most = read(scaler, "spec", "maxReplicas");
-  if (most.state === "unknown") unknown.push(undecided(scaler, most.property));
-  return most.state === "known" && typeof most.value === "number" ? most.value : null;
+  const max = read(scaler, "spec", "maxReplicas");
+  if (max.state === "unknown") unknown.push(undecided(scaler, max.property));
+  return max.state === "known" && typeof max.value === "number" ? max.value : null;
 }
 
-function parts<T>(
+function readParts<T>(
   one: ResourceView,
   paths: readonly (readonly string[])[],
   shape: z.ZodType<T>,

@@ -1,13 +1,13 @@
-/** The commands of this project in a stack, by the document on their standard input. */
+/** Finds this project's commands in a stack by the document on their standard input. */
 import { z } from "zod";
 import { DocumentSchema } from "../analysis/documents/command.ts";
-import { traitsOf } from "../commands/traits.ts";
+import { parseJsonAs } from "../analysis/support/json.ts";
+import { traitsOf } from "../commands/registry.ts";
 import { keysOf, read, readText } from "./reading.ts";
-import type { Undecided } from "./rule.ts";
-import { undecided } from "./rule.ts";
+import { undecided, type Undecided } from "./rule.ts";
 import type { ResourceView, StackView } from "./view.ts";
 
-/** What policies need of it. Other keys are let pass: the state holds documents that earlier releases wrote. */
+/** The keys that policies need. Other keys are ignored, because the state holds documents from earlier releases. */
 const Document = z.object(
   DocumentSchema.pick({
     command: true,
@@ -24,7 +24,7 @@ export type Document = z.output<typeof Document>;
 export interface DocumentedCommand {
   readonly resource: ResourceView;
   readonly document: Document;
-  /** Will run, or has just run. Not: one of a stage that was applied before, which the engine never runs again. */
+  /** The command will run or has just run. False for commands of earlier stages, which the engine never runs again. */
   readonly live: boolean;
 }
 
@@ -42,11 +42,10 @@ export const isLocalCommand = ({ type }: ResourceView): boolean => type === "com
 export const isCommand = (one: ResourceView): boolean =>
   isLocalCommand(one) || one.type === "command:remote:Command";
 
-/** The command of a resource; null where it is none of ours, or its document is not known. */
+/** Null if the resource is not one of this project's commands, or if its document is unknown. */
 export function commandOf(resource: ResourceView): DocumentedCommand | null {
   if (!isLocalCommand(resource)) return null;
-  const { text } = readText(resource, "stdin");
-  const document = text === null ? null : parse(text);
+  const document = parseJsonAs(Document, readText(resource, "stdin").text);
   if (document === null) return null;
   const kept = document.history || (ignores(resource, "stdin") && hasRun(resource));
   return { resource, document, live: !kept };
@@ -56,14 +55,14 @@ export function commandsOf(stack: StackView): readonly DocumentedCommand[] {
   return stack.resources.map(commandOf).filter((command) => command !== null);
 }
 
-/** Commands of ours whose document is not known: no rule on documents can judge them. */
+/** Reports commands whose document is unknown, because no rule about documents can be decided for them. */
 export function undecidedDocuments(resources: readonly ResourceView[]): Undecided[] {
   return resources
     .filter((one) => isOurs(one) && readText(one, "stdin").state === "unknown")
     .map((one) => undecided(one, "stdin"));
 }
 
-/** Commands of ours that will run with something that is no document. What ran before may have been of another shape. */
+/** Commands that will run without a valid document. Commands that already ran may have used an older format. */
 export function withoutDocument(resources: readonly ResourceView[]): readonly ResourceView[] {
   return resources.filter(
     (one) =>
@@ -76,39 +75,28 @@ export function withoutDocument(resources: readonly ResourceView[]): readonly Re
 
 const isOurs = (one: ResourceView): boolean => isLocalCommand(one) && one.urn.includes(OURS);
 
-function parse(text: string): Document | null {
-  let json: unknown;
-  try {
-    json = JSON.parse(text);
-  } catch {
-    return null;
-  }
-  const parsed = Document.safeParse(json);
-  return parsed.success ? parsed.data : null;
-}
-
 /**
- * `ignoreChanges` keeps the document of the day a command ran, which says that it was no history yet. A command that is
- * new runs all the same, whatever it ignores: only one whose output stands in the state is history.
+ * `ignoreChanges` preserves the document that a command ran with, which still says `history: false`. A new command
+ * runs whatever it ignores, so a command is history only if its output is also in the state.
  */
 export function ignores({ opts }: ResourceView, property: string): boolean {
   return opts.ignoreChanges.includes("*") || opts.ignoreChanges.includes(property);
 }
 
-/** Where the engine asks before it touches the resource, outputs are not there at all: then the option is believed. */
+/** Resource rules see no outputs at all, so they have to trust `ignoreChanges`. */
 function hasRun(resource: ResourceView): boolean {
   return !keysOf(resource).includes("stdout") || read(resource, "stdout").state === "known";
 }
 
-export interface Demanded {
+export interface GateRequirement {
   readonly condition: string;
   readonly with: Readonly<Record<string, unknown>>;
 }
 
 const Requirements = z.array(z.object({ condition: z.string(), with: z.record(z.string(), z.unknown()) }));
 
-/** What a gate or check demands. */
-export function demandsOf({ document }: DocumentedCommand): readonly Demanded[] {
+/** The requirements of a gate or check. */
+export function requirementsOf({ document }: DocumentedCommand): readonly GateRequirement[] {
   return Requirements.safeParse(document.spec["requirements"]).data ?? [];
 }
 
@@ -120,17 +108,17 @@ export function nodesOf({ document }: DocumentedCommand): readonly string[] {
 }
 
 /** `command 'canary-upgrade-nodes'`, for messages. */
-export const named = ({ resource }: DocumentedCommand): string => `command '${resource.name}'`;
+export const commandLabel = ({ resource }: DocumentedCommand): string => `command '${resource.name}'`;
 
 export const isGate = ({ document }: DocumentedCommand): boolean => document.command === "gate";
 
 export const isCheck = ({ document }: DocumentedCommand): boolean => document.command === "check";
 
-/** The gate of a way back demands nothing of the stage: it stands before what undoes the stages above it. */
+/** The gate of a way back has none of the target stage's requirements. It guards the commands that undo later stages. */
 export const isWayBackGate = (command: DocumentedCommand): boolean =>
   isGate(command) && command.resource.name.startsWith("way-back-to-");
 
-/** The live gates a command comes after: its own stage's, or that of the way back. */
+/** The live gates that a command depends on: its stage's gate, or the gate of the way back. */
 export function gatesBefore(
   stack: StackView,
   commands: readonly DocumentedCommand[],
@@ -141,6 +129,6 @@ export function gatesBefore(
       gate.live &&
       isGate(gate) &&
       (isWayBackGate(gate) || gate.document.stage === document.stage) &&
-      stack.after(resource, gate.resource),
+      stack.dependsOn(resource, gate.resource),
   );
 }

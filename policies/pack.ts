@@ -1,4 +1,4 @@
-/** Entry: `pulumi preview --policy-pack policies`. Serves one pack; what is in it is said in packs.ts. */
+/** Entry point for `pulumi preview --policy-pack policies`. The rules are listed in packs.ts. */
 import { PolicyPack } from "@pulumi/policy";
 import { toPolicies } from "./adapter.ts";
 import { migration } from "./packs.ts";

@@ -1,4 +1,4 @@
-/** Which rules are in a pack, and how hard each is. Pinned by test/policies/packs.test.ts. */
+/** The rules of each pack and their levels. Pinned by test/policies/packs.test.ts. */
 import type { Rule } from "./rule.ts";
 import { awsGroupReferences } from "./rules/aws-group-references.ts";
 import { awsNames } from "./rules/aws-names.ts";
@@ -26,24 +26,24 @@ import { serviceWaits } from "./rules/service-waits.ts";
 import { workAfterGate } from "./rules/work-after-gate.ts";
 import type { Settings } from "./settings.ts";
 
-/** A mandatory rule fails the preview; an advisory one only says so. */
+/** A mandatory rule fails the preview; an advisory rule only reports. */
 export type Level = "mandatory" | "advisory";
 
-export interface Member {
+export interface PackEntry {
   readonly rule: Rule;
   readonly level: Level;
-  /** An exception of the stack's config lets single resources pass. */
+  /** An exception in the stack's config can exempt individual resources. */
   readonly excusable?: true;
 }
 
 export interface Pack {
   readonly name: string;
-  /** Folder of its entry, from the project's. */
+  /** The folder of the entry point, relative to the project. */
   readonly folder: string;
-  readonly members: readonly Member[];
+  readonly members: readonly PackEntry[];
 }
 
-const judging: readonly Rule[] = [
+const safetyRules: readonly Rule[] = [
   irreversibleNeedsSnapshot,
   irreversibleIsBound,
   workAfterGate,
@@ -66,32 +66,32 @@ const judging: readonly Rule[] = [
   awsGroupReferences,
   awsRecords,
 ];
-const advising: readonly Rule[] = [targetIsARelease, budgetProtects, serviceWaits, noEmptyComponent];
+const adviceRules: readonly Rule[] = [targetIsARelease, budgetProtects, serviceWaits, noEmptyComponent];
 
-const mandatory: readonly Rule[] = [...judging, notDecided(judging)];
-const known = { mandatory, advice: advising };
+const mandatory: readonly Rule[] = [...safetyRules, notDecided(safetyRules)];
+const known = { mandatory, advice: adviceRules };
 
-/** For every plan of this project: what breaks one of these rules is not to be. */
+/** The rules that every plan must follow. */
 export const migration: Pack = {
   name: "migration",
   folder: "policies",
   members: [
-    ...mandatory.map((rule): Member => ({ rule, level: "mandatory", excusable: true })),
+    ...mandatory.map((rule): PackEntry => ({ rule, level: "mandatory", excusable: true })),
     { rule: exceptionsInOrder(known), level: "mandatory" },
     { rule: exceptionsInUse(known), level: "advisory" },
   ],
 };
 
-/** What is better done otherwise. A stack's config makes single ones of these mandatory. */
+/** Recommendations. A stack's config can make any of them mandatory. */
 export const advice: Pack = {
   name: "advice",
   folder: "policies/advice",
-  members: advising.map((rule) => ({ rule, level: "advisory" })),
+  members: adviceRules.map((rule) => ({ rule, level: "advisory" })),
 };
 
 export const PACKS: readonly Pack[] = [migration, advice];
 
-/** Levels of the config count for advice alone: a mandatory rule is bypassed by an exception, which has a name and an end. */
-export function levelOf({ rule, level }: Member, { levels }: Pick<Settings, "levels">): Level {
-  return advising.includes(rule) ? (levels[rule.name] ?? level) : level;
+/** Configured levels apply only to advice. Bypassing a mandatory rule takes an exception, with an owner and an expiry. */
+export function levelOf({ rule, level }: PackEntry, { levels }: Pick<Settings, "levels">): Level {
+  return adviceRules.includes(rule) ? (levels[rule.name] ?? level) : level;
 }

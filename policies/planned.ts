@@ -1,4 +1,4 @@
-/** Resources as the engine shows them to a policy, in the form that `analysis/planned/` judges previews in. */
+/** Runs the rules of `analysis/planned/` on the resources that a policy sees. */
 import { UNKNOWN, Planned } from "../analysis/planned/resources.ts";
 import type { PlannedResource } from "../analysis/world.ts";
 import { blocks, type Finding } from "../analysis/finding.ts";
@@ -6,17 +6,17 @@ import { keysOf, read } from "./reading.ts";
 import { violation, type Violation } from "./rule.ts";
 import type { ResourceView, StackView } from "./view.ts";
 
-/** What is refused of these resources. What only AWS itself could tell is left out: `migrate check apply` asks for it. */
-export function refused(
+/** Converts blocking findings to violations. Rules that need facts from AWS are left to `migrate check apply`. */
+export function awsViolations(
   views: StackView["resources"],
-  judge: (planned: Planned) => readonly Finding[],
+  findingsOf: (planned: Planned) => readonly Finding[],
 ): Violation[] {
-  const ours = views.filter(({ type }) => type.startsWith("aws:"));
-  const subjects = new Map(ours.map((one) => [`${one.type} ${one.name}`, one]));
-  return judge(new Planned(ours.map(plannedOf)))
+  const awsResources = views.filter(({ type }) => type.startsWith("aws:"));
+  const subjects = new Map(awsResources.map((one) => [`${one.type} ${one.name}`, one]));
+  return findingsOf(new Planned(awsResources.map(plannedOf)))
     .filter(blocks)
     .map(({ subject, message, rule, repair }) => {
-      // Some are about several, the first of which stands for all.
+      // A finding about several resources is reported on the first.
       const one = subjects.get(subject) ?? subjects.get(subject.split(", ")[0] ?? "") ?? { urn: "" };
       return violation(one, `${subject}: ${message} (${rule})`, repair);
     });
@@ -34,7 +34,7 @@ function plannedOf(one: ResourceView): PlannedResource {
     urn: one.urn,
     type: one.type,
     name: one.name,
-    // A policy is not told; what is there must be in order as well.
+    // Policies do not see the operation, and existing resources must be valid too.
     op: "create",
     inputs: Object.fromEntries(inputs) as Readonly<Record<string, unknown>>,
     dependencies: [...one.dependencies, ...Object.values(one.propertyDependencies).flat()],

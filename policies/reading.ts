@@ -1,7 +1,8 @@
 /**
- * Safe reads of a resource's properties. A value that is not known at preview throws when it is touched, and a policy that
- * lets this out is turned into an advisory whole, mandatory or not: so every read is caught where it is made.
+ * Reads resource properties safely. Accessing a value that is unknown at preview throws, and if the error escapes,
+ * Pulumi downgrades the whole policy to advisory. So every read catches it.
  */
+import { isObject } from "../analysis/support/json.ts";
 import type { ResourceView } from "./view.ts";
 
 export type Reading =
@@ -9,13 +10,13 @@ export type Reading =
   | { readonly state: "absent" }
   | { readonly state: "unknown"; readonly property: string };
 
-/** Reads a property, copied to plain data. One unknown part makes the whole unknown, and is named. */
+/** Copies a property to plain data. If any part is unknown, the result is unknown and names that part. */
 export function read(one: ResourceView, ...path: readonly string[]): Reading {
   let value: unknown = one.props;
   const seen: string[] = [];
   try {
     for (const part of path) {
-      if (!isRecord(value)) return { state: "absent" };
+      if (!isObject(value)) return { state: "absent" };
       seen.push(part);
       value = value[part];
     }
@@ -31,7 +32,7 @@ export function read(one: ResourceView, ...path: readonly string[]): Reading {
   }
 }
 
-/** Text, or null where there is none (other types count as none). */
+/** `text` is null unless the value is a known string. */
 export function readText(
   one: ResourceView,
   ...path: readonly string[]
@@ -43,18 +44,18 @@ export function readText(
   };
 }
 
-/** Names of the properties below a path. They are known even where their values are not. */
+/** The property names below a path. They are known even if their values are not. */
 export function keysOf(one: ResourceView, ...path: readonly string[]): readonly string[] {
   let value: unknown = one.props;
   try {
     for (const part of path) {
-      if (!isRecord(value)) return [];
+      if (!isObject(value)) return [];
       value = value[part];
     }
   } catch {
     return [];
   }
-  return isRecord(value) ? Object.keys(value) : [];
+  return isObject(value) ? Object.keys(value) : [];
 }
 
 class UnknownPart extends Error {
@@ -66,24 +67,20 @@ class UnknownPart extends Error {
 }
 
 function copy(value: unknown, path: readonly string[]): unknown {
-  // By index: an array's iterator would touch what is not known.
+  // Use indexes, because the array's iterator would throw on an unknown item.
   if (Array.isArray(value))
-    return Array.from({ length: value.length }, (_, index) => part(value, index, path));
-  if (!isRecord(value)) return value;
-  return Object.fromEntries(Object.keys(value).map((key) => [key, part(value, key, path)]));
+    return Array.from({ length: value.length }, (_, index) => copyPart(value, index, path));
+  if (!isObject(value)) return value;
+  return Object.fromEntries(Object.keys(value).map((key) => [key, copyPart(value, key, path)]));
 }
 
-function part(of: object, key: string | number, path: readonly string[]): unknown {
-  const here = [...path, String(key)];
+function copyPart(of: object, key: string | number, path: readonly string[]): unknown {
+  const partPath = [...path, String(key)];
   let value: unknown;
   try {
     value = (of as Record<string | number, unknown>)[key];
   } catch {
-    throw new UnknownPart(here.join("."));
+    throw new UnknownPart(partPath.join("."));
   }
-  return copy(value, here);
-}
-
-export function isRecord(value: unknown): value is Record<string, unknown> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
+  return copy(value, partPath);
 }

@@ -1,4 +1,4 @@
-/** The record of the stage last begun, as it stands in a stack. */
+/** Finds the ConfigMap in a stack that records the last stage begun. */
 import { RECORD } from "../analysis/documents/record.ts";
 import { readText } from "./reading.ts";
 import type { ResourceView, StackView } from "./view.ts";

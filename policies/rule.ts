@@ -1,29 +1,29 @@
-/** What a rule is: a pure judgement over a view of resources, and the words that go with it. Knows no pack. */
+/** A policy rule is a pure function of a view of resources, plus its texts. Rules do not depend on packs. */
 import type { Settings } from "./settings.ts";
 import type { ResourceView, StackView } from "./view.ts";
 
 export interface Violation {
   readonly kind: "violation";
   readonly urn: string;
-  /** What is wrong, the resource named. Never a value that could be secret. */
+  /** Names the resource and the problem. Never includes a value that could be secret. */
   readonly what: string;
-  /** Where the rule's own repair is too general. */
+  /** Overrides the rule's general repair. */
   readonly repair?: string;
 }
 
-/** What the rule looks at is not known yet. Not passed: pulumi/pulumi-policy#258. */
+/** A value that the rule needs is not known yet. This never counts as passed (pulumi/pulumi-policy#258). */
 export interface Undecided {
   readonly kind: "undecided";
   readonly urn: string;
-  /** Path of the property that would have to be known. */
+  /** The path of the unknown property. */
   readonly property: string;
 }
 
 export type Verdict = Violation | Undecided;
 
-/** What a rule may look at besides resources. */
-export interface Surroundings {
-  /** Of the pack's process, which is the engine's own. */
+/** A rule's inputs other than resources. */
+export interface RuleContext {
+  /** The pack's environment, inherited from the engine. */
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly settings: Settings;
 }
@@ -31,23 +31,22 @@ export interface Surroundings {
 export interface Rule {
   /** Stable, kebab-case: exceptions and CI refer to it. */
   readonly name: string;
-  /** What it demands, in one sentence. */
-  readonly demands: string;
-  /** What happens otherwise, with its source. */
+  /** The requirement, in one sentence. */
+  readonly description: string;
+  /** The consequence of a violation, with its source. */
   readonly why: string;
-  /** What to do about it. */
   readonly repair: string;
-  /** What it cannot see. */
+  /** The rule's blind spots. */
   readonly limits?: string;
-  /** Needs to know which inputs are secret; only for a mandatory rule on single resources (see adapter.ts). */
+  /** The rule needs to know which inputs are secret. Only for mandatory resource rules (see adapter.ts). */
   readonly looksAtSecrets?: true;
   /**
-   * Judges one resource by its inputs. The engine asks before it touches the resource, at preview and at `up`, so what is
-   * refused here never runs, even by `up --skip-preview`. Dependencies are not known yet.
+   * Validates one resource's inputs. The engine calls this before it touches the resource, so a refused resource never
+   * runs, even with `up --skip-preview`. Dependencies are not known yet.
    */
-  readonly resource?: (one: ResourceView, surroundings: Surroundings) => readonly Verdict[];
-  /** Judges the whole stack. The engine asks at the end: of a preview, or of an `up`, when everything has run. */
-  readonly stack?: (stack: StackView, surroundings: Surroundings) => readonly Verdict[];
+  readonly resource?: (one: ResourceView, context: RuleContext) => readonly Verdict[];
+  /** Validates the whole stack. The engine calls this at the end of a preview, or after an `up` has made all changes. */
+  readonly stack?: (stack: StackView, context: RuleContext) => readonly Verdict[];
 }
 
 export function violation(one: { readonly urn: string }, what: string, repair?: string): Violation {
@@ -58,15 +57,15 @@ export function undecided(one: { readonly urn: string }, property: string): Unde
   return { kind: "undecided", urn: one.urn, property };
 }
 
-/** The message of a violation, as people read it in a preview. */
+/** Formats a violation for the preview. analysis/engine/review.ts parses this format. */
 export function messageOf(rule: Rule, { what, repair = rule.repair }: Violation): string {
   return `${what}\n  why:    ${rule.why}\n  repair: ${repair}`;
 }
 
-/** All that a rule says of a stack, whoever asks it when. For rules about rules. */
-export function everyVerdict(rule: Rule, stack: StackView, surroundings: Surroundings): readonly Verdict[] {
+/** A rule's verdicts on every resource and on the stack. Used by rules about other rules. */
+export function everyVerdict(rule: Rule, stack: StackView, context: RuleContext): readonly Verdict[] {
   return [
-    ...stack.resources.flatMap((one) => rule.resource?.(one, surroundings) ?? []),
-    ...(rule.stack?.(stack, surroundings) ?? []),
+    ...stack.resources.flatMap((one) => rule.resource?.(one, context) ?? []),
+    ...(rule.stack?.(stack, context) ?? []),
   ];
 }

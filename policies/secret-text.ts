@@ -1,4 +1,4 @@
-/** Does a text hold a secret? Says what kind, never which. */
+/** Detects secrets in text. Reports the kind of secret, never its value. */
 
 const KINDS: readonly (readonly [kind: string, pattern: RegExp])[] = [
   ["a private key", /-----BEGIN (?:[A-Z0-9]+ )*PRIVATE KEY-----/],
@@ -11,17 +11,17 @@ const KINDS: readonly (readonly [kind: string, pattern: RegExp])[] = [
   ["an age key", /\bAGE-SECRET-KEY-1[0-9A-Z]{20,}/],
   ["a signed token (JWT)", /\beyJ[A-Za-z0-9_-]{8,}\.eyJ[A-Za-z0-9_-]{8,}\.[A-Za-z0-9_-]*/],
   ["a bearer token", /\bbearer\s+(?![$<{])[A-Za-z0-9._~+/=-]{12,}/i],
-  ["a password in an address", /:\/\/[^/\s:@$<{"']+:(?![$<{])[^/\s:@"']{3,}@/],
+  ["a password in a URL", /:\/\/[^/\s:@$<{"']+:(?![$<{])[^/\s:@"']{3,}@/],
 ];
 
 /**
- * `password=…`, `"token": "…"`, `--client-secret …`. Begins at the telling word: what the name has in front of it is looked
- * up behind (a prefix in the pattern would be tried anew at each letter of a long text).
+ * Matches `password=…`, `"token": "…"` and `--client-secret …`, starting at the keyword. The name's prefix is read
+ * separately, because a prefix in the pattern would be retried at every letter of a long text.
  */
 const NAMED =
   /(?:password|passwd|passphrase|secret|token|api[_-]?key|private[_-]?key|client-key-data|access[_-]?key)(?<rest>[A-Za-z0-9_-]{0,40})(?:\\?["'])?(?<sign>\s{0,3}[:=]\s{0,3}|\s{1,3})(?:\\?["'])?(?<value>[^\s"'\\,;})]{6,})/gi;
 
-/** Names what is anywhere in AWS, and says `secretsmanager:…`, `secret:…` of a secret. */
+/** An ARN is only a reference, although it may contain `secretsmanager:…` or `secret:…`. */
 const ARN = /\barn:aws[a-z-]*:[^\s"'\\,;})]*/g;
 
 export function secretIn(text: string): string | null {
@@ -33,26 +33,28 @@ export function secretIn(text: string): string | null {
     const prefix = /[A-Za-z0-9_-]*$/.exec(plain.slice(Math.max(0, index - 40), index))?.[0] ?? "";
     // `--token VALUE` is an option; `the token of …` is a sentence.
     const assigned = sign.trim() !== "" || prefix.startsWith("-");
-    // Charts call the name of a Secret that is there `existingSecret`.
+    // Helm charts use `existingSecret` for the name of a Secret.
     const refers = isReferenceName(rest) || /existing$/i.test(prefix);
     if (assigned && isLiteral(value) && !refers) return "a password or token";
   }
   return null;
 }
 
-/** Does a variable of this name and value hold a secret itself, not the way to one? */
+/** Whether a variable holds a secret itself rather than a reference to one. */
 export function secretName(name: string, value: unknown): boolean {
-  const says = /(password|passwd|passphrase|secret|token|api_?key|private_?key|access_?key)/i.test(name);
-  return says && !isReferenceName(name) && typeof value === "string" && isLiteral(value);
+  const hasKeyword = /(password|passwd|passphrase|secret|token|api_?key|private_?key|access_?key)/i.test(
+    name,
+  );
+  return hasKeyword && !isReferenceName(name) && typeof value === "string" && isLiteral(value);
 }
 
-/** Where it is, who gives it, how long it is or lasts; `docker login --password-stdin REGISTRY` has it on the standard input. */
+/** Names for a secret's location, issuer, length or lifetime. `stdin` covers `docker login --password-stdin REGISTRY`. */
 const isReferenceName = (name: string): boolean =>
   /(file|path|dir|name|namespace|ref|url|uri|arn|id|ttl|type|stdin|issuer|audience|length|lifetime|seconds)$/i.test(
     name,
   );
 
-/** Not a variable, a placeholder, a list, a path (`@FILE` for curl and vault), or a word too short to keep a secret. */
+/** False for variables, placeholders, lists, paths (`@FILE` for curl and vault), and values too short to be secrets. */
 function isLiteral(value: string): boolean {
   return (
     value.length >= 6 &&
@@ -61,7 +63,7 @@ function isLiteral(value: string): boolean {
   );
 }
 
-/** Base64 of a PEM file: certificates begin alike, so what it says is looked at. */
+/** Base64-encoded PEM keys and certificates start the same way, so the header has to be decoded. */
 function encodedPrivateKey(text: string): boolean {
   return [...text.matchAll(/LS0tLS1CRUdJTi[A-Za-z0-9+/]{10,}/g)].some(([encoded]) =>
     Buffer.from(encoded.slice(0, 64), "base64").toString("latin1").includes("PRIVATE KEY"),

@@ -1,6 +1,6 @@
 /** Which inputs of a resource are secret. */
 
-/** Paths of secret inputs, e.g. `environment.TOKEN`; what lies below a secret path is secret too. */
+/** Paths of secret inputs, such as `environment.TOKEN`. Everything below a secret path is secret too. */
 export type SecretPaths = ReadonlySet<string>;
 
 export function isSecret(paths: SecretPaths, path: readonly string[]): boolean {

@@ -1,8 +1,9 @@
-/** What the stack's config says to the pack: levels, and exceptions that are in force. */
+/** The policy levels and exceptions in the stack's config. */
+import { nameInUrn } from "../analysis/support/urn.ts";
 import { PolicySettings, type PolicyException } from "../config/policies.ts";
 
-/** An exception that ends later than this is no exception: the rule or the program has to change. */
-const LONGEST_DAYS = 180;
+/** If an exception is needed for longer than this, the rule or the program has to change. */
+const MAX_DAYS = 180;
 const DAY_MS = 86_400_000;
 
 const KEY = "policies";
@@ -10,7 +11,7 @@ const KEY = "policies";
 export class Settings {
   readonly levels: Readonly<Record<string, "advisory" | "mandatory">>;
   readonly exceptions: readonly PolicyException[];
-  /** Why the config cannot be read; then nothing of it counts. */
+  /** Why the settings cannot be read. If this is set, all of them are ignored. */
   readonly unreadable: string | null;
   readonly #today: string;
   readonly #latest: string;
@@ -20,23 +21,23 @@ export class Settings {
     this.exceptions = settings.exceptions ?? [];
     this.unreadable = unreadable;
     this.#today = day(now);
-    this.#latest = day(new Date(now.getTime() + LONGEST_DAYS * DAY_MS));
+    this.#latest = day(new Date(now.getTime() + MAX_DAYS * DAY_MS));
   }
 
-  /** The exception under which this rule may be broken by this resource today. */
-  excuse(rule: string, urn: string): PolicyException | null {
-    return this.exceptions.find((one) => this.problemOf(one) === null && meets(one, rule, urn)) ?? null;
+  /** The exception that exempts this resource from this rule today, if any. */
+  exceptionFor(rule: string, urn: string): PolicyException | null {
+    return this.exceptions.find((one) => this.problemOf(one) === null && covers(one, rule, urn)) ?? null;
   }
 
-  /** Why an exception does not count; null: it does. */
+  /** Why an exception is invalid; null if it is valid. */
   problemOf({ until }: PolicyException): string | null {
-    if (until < this.#today) return `ended on ${until}`;
-    if (until > this.#latest) return `ends on ${until}, more than ${LONGEST_DAYS} days from now`;
+    if (until < this.#today) return `expired on ${until}`;
+    if (until > this.#latest) return `expires on ${until}, more than ${MAX_DAYS} days from now`;
     return null;
   }
 }
 
-/** The engine hands the stack's config to every pack, in the environment. */
+/** The engine passes the stack's config to every pack in the environment. */
 export function settingsFrom(env: Readonly<Record<string, string | undefined>>, now: Date): Settings {
   try {
     const config = JSON.parse(env["PULUMI_CONFIG"] ?? "{}") as Readonly<Record<string, string>>;
@@ -47,15 +48,12 @@ export function settingsFrom(env: Readonly<Record<string, string | undefined>>, 
     return new Settings({}, now, issues.join("; "));
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
-    return new Settings({}, now, `${KEY}: no group of settings`);
+    return new Settings({}, now, `${KEY}: not a group of settings`);
   }
 }
 
-function meets({ rule, resource }: PolicyException, broken: string, urn: string): boolean {
-  return rule === broken && (resource === urn || resource === nameOf(urn));
+function covers({ rule, resource }: PolicyException, violated: string, urn: string): boolean {
+  return rule === violated && (resource === urn || resource === nameInUrn(urn));
 }
-
-/** The last part of `urn:pulumi:STACK::PROJECT::TYPE::NAME`. */
-export const nameOf = (urn: string): string => urn.split("::").slice(3).join("::");
 
 const day = (at: Date): string => at.toISOString().slice(0, 10);

@@ -1,13 +1,13 @@
-/** The small view of a stack that rules judge. Filled from the engine by adapter.ts, or by hand in tests. */
+/** The view of a stack that rules see. adapter.ts builds it from the engine's data; tests build it directly. */
 import type { SecretPaths } from "./secrets.ts";
 
 export interface ResourceView {
   readonly urn: string;
   readonly type: string;
   readonly name: string;
-  /** Has a provider: neither a component nor a provider itself. */
+  /** The resource has a provider, so it is neither a component nor a provider. */
   readonly custom: boolean;
-  /** May throw where a value is not known: read it through reading.ts only. */
+  /** Accessing an unknown value throws, so read these only through reading.ts. */
   readonly props: Readonly<Record<string, unknown>>;
   readonly opts: {
     readonly protect: boolean;
@@ -15,13 +15,13 @@ export interface ResourceView {
     readonly deleteBeforeReplace: boolean;
     readonly additionalSecretOutputs: readonly string[];
   };
-  /** URN of the parent; null at the root, and where the engine tells none. */
+  /** The parent's URN; null for the root, or if the engine reports none. */
   readonly parent: string | null;
   /** URNs. */
   readonly dependencies: readonly string[];
-  /** Input property to URNs. */
+  /** The URNs that each input property depends on. */
   readonly propertyDependencies: Readonly<Record<string, readonly string[]>>;
-  /** Which inputs are secret; null where the engine did not tell. */
+  /** The secret inputs; null if the engine did not report them. */
   readonly secrets: SecretPaths | null;
 }
 
@@ -43,14 +43,14 @@ export class StackView {
     return this.resources.filter((child) => child.parent === one.urn);
   }
 
-  /** Does `one` come after `other`? */
-  after(one: ResourceView, other: ResourceView): boolean {
+  /** Whether `one` depends on `other`, directly or indirectly. */
+  dependsOn(one: ResourceView, other: ResourceView): boolean {
     return this.#closure(one).has(other.urn);
   }
 
   /**
-   * Everything that is done before a resource is begun. A child waits for its parent's registration, and that for what the
-   * parent depends on; so the parents' dependencies are the child's too. A parent itself does nothing.
+   * Everything that completes before a resource starts. A child waits for its parent's registration, so it inherits the
+   * parent's dependencies. The parent itself does no work.
    */
   #closure(one: ResourceView): ReadonlySet<string> {
     const known = this.#reached.get(one.urn);

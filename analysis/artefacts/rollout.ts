@@ -1,10 +1,10 @@
-/** The rollout of an upgrade over the nodes: one canary, then batches, with a verification between each two. */
+/** The order in which nodes are upgraded: one canary, then batches, with verification between stages. */
 
 import { z } from "zod";
-import type { Finding } from "../finding.ts";
+import { defineRule, type Finding } from "../finding.ts";
 import { didYouMean } from "../support/suggest.ts";
 
-/** Label on every node that says in which stage of the rollout it is upgraded. */
+/** The node label that names the stage in which the node is upgraded. */
 export const STAGE_LABEL = "upgrade.labhub.io/stage";
 
 export interface RolloutStage {
@@ -16,7 +16,7 @@ export interface RolloutStage {
 /** The shape of `rollout.json`. */
 export interface Rollout {
   readonly stages: readonly RolloutStage[];
-  /** What must hold after a stage before the next one starts. */
+  /** The conditions that must hold before the next stage starts. */
   readonly verify_between_stages: readonly string[];
 }
 
@@ -26,16 +26,16 @@ export interface RolloutNode {
 }
 
 export interface RolloutOptions {
-  /** The canary's name; else the first node in the default order. */
+  /** Defaults to the first node in {@link rolloutOrder}. */
   readonly canary?: string;
-  /** Nodes in batch1, batch2, …; a last batch takes what is left over. Not together with `lists`. */
+  /** The sizes of batch1, batch2, …; a final batch takes the remaining nodes. Cannot be combined with `lists`. */
   readonly sizes?: readonly number[];
-  /** Names in batch1, batch2, …; not checked here, {@link checkRollout} does. Needs `canary`. */
+  /** The node names of batch1, batch2, …, which {@link checkRollout} validates. Requires `canary`. */
   readonly lists?: readonly (readonly string[])[];
   readonly verify?: readonly string[];
 }
 
-/** Thrown by {@link planRollout} for options that lead to no rollout at all. */
+/** Thrown by {@link planRollout} if the options cannot produce a rollout. */
 export class RolloutError extends Error {
   constructor(message: string) {
     super(message);
@@ -50,7 +50,7 @@ export const DEFAULT_VERIFICATION: readonly string[] = [
   "no PodDisruptionBudget has fewer healthy pods than it wants",
 ];
 
-/** By name, digits as numbers (node-2 before node-10): the same on every machine, whatever its locale. */
+/** Natural order (node-2 before node-10), independent of the locale. */
 export function compareNames(a: string, b: string): number {
   const left = a.match(/[0-9]+|[^0-9]+/g) ?? [];
   const right = b.match(/[0-9]+|[^0-9]+/g) ?? [];
@@ -73,18 +73,19 @@ export function rolloutOrder(nodes: readonly RolloutNode[]): string[] {
 }
 
 /**
- * Without options: the first node in {@link rolloutOrder} is the canary, a quarter of the others (rounded up) is batch1,
- * the rest batch2. Three nodes come out as one each; one or two nodes leave out the batches that would be empty.
- * The order in which nodes are given makes no difference.
- * @throws RolloutError without nodes, for an unknown canary, sizes that are not whole numbers above 0 or that add up to
- * more than there is, and for `lists` with `sizes` or without `canary`.
+ * By default, the first node in {@link rolloutOrder} is the canary, a quarter of the others (rounded up) form batch1,
+ * and the rest form batch2. Empty batches are omitted. The order of `nodes` does not matter.
+ * @throws RolloutError if there are no nodes, the canary is unknown, the sizes are not positive integers or exceed the
+ * number of nodes, or `lists` is used with `sizes` or without `canary`.
  */
 export function planRollout(nodes: readonly RolloutNode[], options: RolloutOptions = {}): Rollout {
   const order = rolloutOrder(nodes);
   const canary = options.canary ?? order[0];
-  if (canary === undefined) throw new RolloutError("a rollout needs at least one node, and there is none");
+  if (canary === undefined) throw new RolloutError("a rollout needs at least one node");
   if (options.lists === undefined && !order.includes(canary)) {
-    throw new RolloutError(`the canary "${canary}" is no node of this cluster${didYouMean(canary, order)}`);
+    throw new RolloutError(
+      `the canary "${canary}" is not a node of this cluster${didYouMean(canary, order)}`,
+    );
   }
   const batches = batchesOf(
     order.filter((name) => name !== canary),
@@ -108,7 +109,7 @@ function batchesOf(rest: readonly string[], { sizes, lists, canary }: RolloutOpt
   if (rest.length === 0) return [];
   const wanted = sizes ?? [Math.ceil(rest.length / 4)];
   if (wanted.some((size) => !Number.isInteger(size) || size < 1)) {
-    throw new RolloutError(`batch sizes are whole numbers above 0, not ${wanted.join(", ")}`);
+    throw new RolloutError(`batch sizes must be whole numbers above 0, not ${wanted.join(", ")}`);
   }
   const total = wanted.reduce((sum, size) => sum + size, 0);
   if (total > rest.length) {
@@ -127,7 +128,7 @@ function batchesOf(rest: readonly string[], { sizes, lists, canary }: RolloutOpt
 
 const text = z.string().refine((value) => value.trim() !== "", "is blank");
 
-/** What was read from a file: a single sentence will do for the verification. Other keys are left alone. */
+/** A file may describe the verification in a single sentence. Unknown keys are ignored. */
 const rolloutSchema = z.object({
   stages: z.array(z.object({ stage: z.string(), nodes: z.array(z.string()) })).min(1, "has no stage"),
   verify_between_stages: z.union([text, z.array(text).min(1, "is empty")], {
@@ -135,111 +136,113 @@ const rolloutSchema = z.object({
   }),
 });
 
-/**
- * Everything wrong with a rollout (a parsed `rollout.json`, or one just planned) for these nodes: the first stage is
- * `canary` with exactly one node, then `batch1`, `batch2`, … in order, none empty; each node in exactly one.
- */
+const ROLLOUT_SHAPE = defineRule({
+  code: "ROLLOUT-SHAPE",
+  severity: "refuse",
+  rule: "a rollout lists its stages and the verification between them",
+  repair: "write it as {stages: [{stage, nodes}], verify_between_stages: [...]}",
+});
+
+/** Validates a parsed `rollout.json`, or a newly planned rollout, against the cluster's nodes. */
 export function checkRollout(rollout: unknown, nodeNames: readonly string[]): Finding[] {
   const parsed = rolloutSchema.safeParse(rollout);
   if (!parsed.success) {
     return parsed.error.issues.map((issue) =>
-      finding(
-        "ROLLOUT-SHAPE",
-        issue.path.map(String).join(".") || "rollout",
-        issue.message,
-        "write it as {stages: [{stage, nodes}], verify_between_stages: [...]}",
-      ),
+      ROLLOUT_SHAPE(issue.path.map(String).join(".") || "rollout", issue.message),
     );
   }
   const { stages } = parsed.data;
-  return [...checkStages(stages), ...checkMembers(stages, nodeNames)];
+  return [...stageFindings(stages), ...nodeFindings(stages, nodeNames)];
 }
 
-function checkStages(stages: readonly RolloutStage[]): Finding[] {
+const ROLLOUT_NAME = defineRule({
+  code: "ROLLOUT-NAME",
+  severity: "refuse",
+  rule: "a rollout's stages are named canary, batch1, batch2, …, in that order",
+  repair: "rename the stage",
+});
+
+export const ROLLOUT_CANARY = defineRule({
+  code: "ROLLOUT-CANARY",
+  severity: "refuse",
+  rule: "the canary is a single node, because more nodes add needless risk",
+  repair: "name exactly one node",
+});
+
+const ROLLOUT_EMPTY = defineRule({
+  code: "ROLLOUT-EMPTY",
+  severity: "refuse",
+  rule: "every batch has at least one node",
+  repair: "add nodes to the batch, or remove it",
+});
+
+function stageFindings(stages: readonly RolloutStage[]): Finding[] {
   return stages.flatMap(({ stage, nodes }, index) => {
     const findings: Finding[] = [];
     const subject = `stages.${index}`;
     const expected = index === 0 ? "canary" : `batch${index}`;
     if (stage !== expected) {
       findings.push(
-        finding(
-          "ROLLOUT-NAME",
-          `${subject}.stage`,
-          `is "${stage}" where "${expected}" is due`,
-          `name it "${expected}"`,
-        ),
+        ROLLOUT_NAME(`${subject}.stage`, `is "${stage}" instead of "${expected}"`, {
+          repair: `name it "${expected}"`,
+        }),
       );
     }
     if (index === 0 && nodes.length !== 1) {
-      findings.push(
-        finding(
-          "ROLLOUT-CANARY",
-          `${subject}.nodes`,
-          `the canary has ${nodes.length} nodes`,
-          "name exactly one node: a canary of several puts more at risk than it has to",
-        ),
-      );
+      findings.push(ROLLOUT_CANARY(`${subject}.nodes`, `the canary has ${nodes.length} nodes`));
     } else if (nodes.length === 0) {
-      findings.push(
-        finding(
-          "ROLLOUT-EMPTY",
-          `${subject}.nodes`,
-          `${stage} has no nodes`,
-          "give it nodes, or leave it out",
-        ),
-      );
+      findings.push(ROLLOUT_EMPTY(`${subject}.nodes`, `${stage} has no nodes`));
     }
     return findings;
   });
 }
 
-function checkMembers(stages: readonly RolloutStage[], nodeNames: readonly string[]): Finding[] {
+const ROLLOUT_UNKNOWN = defineRule({
+  code: "ROLLOUT-UNKNOWN",
+  severity: "refuse",
+  rule: "a rollout lists only the cluster's nodes",
+  repair: "use the names that kubectl get nodes shows",
+});
+
+const ROLLOUT_REPEATED = defineRule({
+  code: "ROLLOUT-REPEATED",
+  severity: "refuse",
+  rule: "a rollout upgrades each node only once",
+  repair: "keep the node in one stage only",
+});
+
+const ROLLOUT_MISSING = defineRule({
+  code: "ROLLOUT-MISSING",
+  severity: "refuse",
+  rule: "a rollout covers every node of the cluster",
+  repair: "add the node to a batch",
+});
+
+function nodeFindings(stages: readonly RolloutStage[], nodeNames: readonly string[]): Finding[] {
   const known = new Set(nodeNames);
-  const places = new Map<string, string[]>();
+  const stagesByNode = new Map<string, string[]>();
   for (const { stage, nodes } of stages) {
-    for (const name of nodes) places.set(name, [...(places.get(name) ?? []), stage]);
+    for (const name of nodes) stagesByNode.set(name, [...(stagesByNode.get(name) ?? []), stage]);
   }
   const findings: Finding[] = [];
-  for (const [name, where] of places) {
+  for (const [name, where] of stagesByNode) {
     if (!known.has(name)) {
-      const missing = nodeNames.filter((node) => !places.has(node));
+      const missing = nodeNames.filter((node) => !stagesByNode.has(node));
       findings.push(
-        finding(
-          "ROLLOUT-UNKNOWN",
+        ROLLOUT_UNKNOWN(
           name,
           `${where.join(", ")} names a node that does not exist${didYouMean(name, missing)}`,
-          "name nodes as kubectl get nodes shows them",
         ),
       );
     }
     if (where.length > 1) {
-      findings.push(
-        finding("ROLLOUT-REPEATED", name, `is in ${where.join(" and ")}`, "keep it in one stage only"),
-      );
+      findings.push(ROLLOUT_REPEATED(name, `is in ${where.join(" and ")}`));
     }
   }
   for (const name of known) {
-    if (!places.has(name)) {
-      findings.push(
-        finding(
-          "ROLLOUT-MISSING",
-          name,
-          "is in no stage and would stay at its old version",
-          "add it to a batch",
-        ),
-      );
+    if (!stagesByNode.has(name)) {
+      findings.push(ROLLOUT_MISSING(name, "is in no stage and would stay at its old version"));
     }
   }
   return findings;
-}
-
-function finding(code: string, subject: string, message: string, repair: string): Finding {
-  return {
-    code,
-    severity: "refuse",
-    subject,
-    message,
-    rule: "a rollout is canary (one node), batch1, batch2, …, every node in exactly one, verified in between",
-    repair,
-  };
 }

@@ -1,6 +1,6 @@
-/** Does a runbook say what it must, in the right order? Works on any text, not only on one rendered here. */
+/** Checks that a runbook has the required content in the right order. It accepts any text, not only generated runbooks. */
 
-import type { Finding } from "../finding.ts";
+import { defineRule, type Finding } from "../finding.ts";
 import { formatVersion, readVersion } from "../versions/versions.ts";
 
 export interface RunbookExpectation {
@@ -11,7 +11,7 @@ export interface RunbookExpectation {
 
 const MIN_BYTES = 500;
 
-/** The first line that matches counts, as for a reader who goes through it from the top. */
+/** The first matching line counts, because readers work from the top. */
 const STEPS: readonly { readonly name: string; readonly pattern: RegExp }[] = [
   { name: "etcd snapshot", pattern: /etcd.*snapshot|snapshot.*etcd/i },
   { name: "kubeadm upgrade plan", pattern: /kubeadm\s+upgrade\s+plan/i },
@@ -21,7 +21,7 @@ const STEPS: readonly { readonly name: string; readonly pattern: RegExp }[] = [
   { name: "uncordon", pattern: /uncordon/i },
 ];
 
-/** A sentence that matches all the patterns says it. */
+/** Required statements. One sentence must match all of a statement's patterns. */
 const SENTENCES: readonly {
   readonly what: string;
   readonly patterns: readonly RegExp[];
@@ -44,42 +44,77 @@ const SENTENCES: readonly {
   },
 ];
 
-/** Size, order of the steps, the sentences that must be there, every node and the target named. */
+const RUNBOOK_SHORT = defineRule({
+  code: "RUNBOOK-SHORT",
+  severity: "refuse",
+  rule: `a usable runbook has more than ${MIN_BYTES} bytes`,
+  repair: "describe every step in full",
+});
+
+const RUNBOOK_SENTENCE = defineRule({
+  code: "RUNBOOK-SENTENCE",
+  severity: "refuse",
+  rule: "a runbook states that minor versions cannot be skipped, that there is no downgrade, and that the only way back is the snapshot",
+  repair: "add the missing statement",
+});
+
+const RUNBOOK_NODES = defineRule({
+  code: "RUNBOOK-NODES",
+  severity: "refuse",
+  rule: "a runbook names every node of the cluster",
+  repair: "add the missing nodes",
+});
+
+const RUNBOOK_TARGET = defineRule({
+  code: "RUNBOOK-TARGET",
+  severity: "refuse",
+  rule: "a runbook names its target version",
+  repair: "add the full version",
+});
+
 export function checkRunbook(text: string, { nodes, target }: RunbookExpectation): Finding[] {
   const findings: Finding[] = [];
   const bytes = new TextEncoder().encode(text).length;
   if (bytes <= MIN_BYTES) {
-    findings.push(
-      finding(
-        "RUNBOOK-SHORT",
-        `has ${bytes} bytes`,
-        `a runbook that can be followed has more than ${MIN_BYTES}`,
-      ),
-    );
+    findings.push(RUNBOOK_SHORT("runbook", `has ${bytes} bytes`));
   }
-  findings.push(...checkOrder(text.split(/\r?\n/)));
+  findings.push(...orderFindings(text.split(/\r?\n/)));
   const sentences = sentencesOf(text);
   for (const { what, patterns, repair } of SENTENCES) {
     if (!sentences.some((sentence) => patterns.every((pattern) => pattern.test(sentence))))
-      findings.push(finding("RUNBOOK-SENTENCE", `does not say ${what}`, repair));
+      findings.push(RUNBOOK_SENTENCE("runbook", `does not say ${what}`, { repair }));
   }
   const missing = nodes.filter((name) => !namesWord(text, name));
   if (missing.length > 0) {
-    findings.push(
-      finding("RUNBOOK-NODES", `does not name ${missing.join(", ")}`, "name every node of the cluster"),
-    );
+    findings.push(RUNBOOK_NODES("runbook", `does not name ${missing.join(", ")}`));
   }
   const version = readVersion(target);
   const written = version.ok ? formatVersion(version.version).replace(/^v/, "") : target;
   if (!namesWord(text.replace(/\bv(?=[0-9])/g, ""), written)) {
     findings.push(
-      finding("RUNBOOK-TARGET", `does not name the target version ${target}`, `name it in full: v${written}`),
+      RUNBOOK_TARGET("runbook", `does not name the target version ${target}`, {
+        repair: `name it in full: v${written}`,
+      }),
     );
   }
   return findings;
 }
 
-function checkOrder(lines: readonly string[]): Finding[] {
+const RUNBOOK_STEP = defineRule({
+  code: "RUNBOOK-STEP",
+  severity: "refuse",
+  rule: `a runbook has a line for each of these steps: ${STEPS.map(({ name }) => name).join(", ")}`,
+  repair: "add the missing step on a separate line",
+});
+
+const RUNBOOK_ORDER = defineRule({
+  code: "RUNBOOK-ORDER",
+  severity: "refuse",
+  rule: "a runbook lists its steps on separate lines, in the order in which they are safe",
+  repair: "reorder the steps",
+});
+
+function orderFindings(lines: readonly string[]): Finding[] {
   const found = STEPS.map(({ name, pattern }) => ({
     name,
     line: lines.findIndex((line) => pattern.test(line)),
@@ -87,7 +122,9 @@ function checkOrder(lines: readonly string[]): Finding[] {
   const findings = found
     .filter(({ line }) => line < 0)
     .map(({ name }) =>
-      finding("RUNBOOK-STEP", `has no line with "${name}"`, `add the step "${name}", on a line of its own`),
+      RUNBOOK_STEP("runbook", `has no line with "${name}"`, {
+        repair: `add the step "${name}" on a separate line`,
+      }),
     );
   const present = found.filter(({ line }) => line >= 0);
   present.forEach((step, index) => {
@@ -98,35 +135,22 @@ function checkOrder(lines: readonly string[]): Finding[] {
         ? `both on line ${step.line + 1}`
         : `on lines ${step.line + 1} and ${next.line + 1}`;
     findings.push(
-      finding(
-        "RUNBOOK-ORDER",
-        `"${step.name}" and "${next.name}" first occur ${where}`,
-        `"${step.name}" comes first, on a line of its own`,
-      ),
+      RUNBOOK_ORDER("runbook", `"${step.name}" and "${next.name}" first occur ${where}`, {
+        repair: `put "${step.name}" first, on a separate line`,
+      }),
     );
   });
   return findings;
 }
 
-/** A sentence may run over lines; a blank line, a heading, an item of a list and a row of a table end it. */
+/** A sentence may span lines. A blank line, heading, list item or table row ends it. */
 const sentencesOf = (text: string): string[] =>
   text
     .split(/\n\s*(?=\n|[-*#|]|[0-9]+[.)] )/)
     .flatMap((block) => block.replace(/\s+/g, " ").split(/(?<=[.!?]) /));
 
-/** As a word of its own: `node-1` is not named by `node-10`, nor `1.35.1` by `1.35.10`. */
+/** Matches whole words only: `node-1` does not match `node-10`, and `1.35.1` does not match `1.35.10`. */
 export function namesWord(text: string, word: string): boolean {
   const escaped = word.replace(/[.*+?^${}()|[\]\\]/g, "\\$&");
   return new RegExp(`(?<![A-Za-z0-9._-])${escaped}(?![A-Za-z0-9_-]|\\.[A-Za-z0-9])`).test(text);
-}
-
-function finding(code: string, message: string, repair: string): Finding {
-  return {
-    code,
-    severity: "refuse",
-    subject: "runbook",
-    message,
-    rule: "a runbook has its steps on lines of their own, in the order in which they are safe",
-    repair,
-  };
 }

@@ -1,9 +1,8 @@
 /**
- * The runbook of one upgrade, for one cluster.
- *
- * Whoever checks it looks for the first line with each of: etcd snapshot, `kubeadm upgrade plan`, `… apply`, `… node`,
- * `drain`, `uncordon`, and wants them on different lines in this order. So the text before a step must not name it,
- * and a node called `drain-1` must not appear by name before the first real drain: see {@link aliases}.
+ * Renders the runbook for one upgrade of one cluster.
+ * The check finds the first line that mentions each of: etcd snapshot, `kubeadm upgrade plan`, `… apply`, `… node`,
+ * `drain`, `uncordon`. These must be different lines, in this order. So the text must not mention a step early, and a
+ * node called `drain-1` must not appear before the first real drain: see {@link aliases}.
  */
 
 import { SKEW_RULE, skewWindow } from "../versions/skew.ts";
@@ -17,11 +16,11 @@ export interface RunbookNode {
 }
 
 export interface RunbookFacts {
-  /** For people, e.g. the kubeconfig's context. */
+  /** A display name, such as the kubeconfig's context. */
   readonly cluster: string;
   /** UID of kube-system, so that the runbook can't be used on a look-alike. */
   readonly clusterUid?: string;
-  /** Of each API server; one where only one is known. At least one. */
+  /** The known versions of the API servers; at least one. */
   readonly serverVersions: readonly string[];
   readonly nodes: readonly RunbookNode[];
   /** A full version, `1.35.0` or `v1.35.0`. */
@@ -29,14 +28,14 @@ export interface RunbookFacts {
   readonly rollout: Rollout;
   /** Where the snapshot is saved, on a machine outside the cluster. */
   readonly snapshotPath: string;
-  /** Of etcd, for the snapshot; left to the reader's environment (ETCDCTL_ENDPOINTS) when not given. */
+  /** The endpoints for the snapshot. If omitted, the command uses the reader's ETCDCTL_ENDPOINTS. */
   readonly etcdEndpoints?: string;
 }
 
 /**
  * Deterministic: the same facts give the same bytes.
- * @throws VersionError for versions that can't be read, RangeError without nodes or server versions, or for a rollout
- * that does not pass its check.
+ * @throws VersionError if a version is malformed; RangeError if nodes or server versions are missing, or if the rollout
+ * is invalid.
  */
 export function renderRunbook(facts: RunbookFacts): string {
   const { nodes, rollout } = facts;
@@ -48,9 +47,9 @@ export function renderRunbook(facts: RunbookFacts): string {
     nodes.map(({ name }) => name),
   )[0];
   if (wrong !== undefined)
-    throw new RangeError(`no runbook for a wrong rollout: ${wrong.subject} ${wrong.message}`);
+    throw new RangeError(`cannot write a runbook for an invalid rollout: ${wrong.subject} ${wrong.message}`);
   const target = formatVersion(parseVersion(facts.target));
-  const say = aliases([
+  const alias = aliases([
     ...nodes.map(({ name }) => name),
     facts.cluster,
     facts.snapshotPath,
@@ -60,23 +59,23 @@ export function renderRunbook(facts: RunbookFacts): string {
   const order = rollout.stages.flatMap((stage) => stage.nodes);
   const [first = order[0] ?? "", ...others] = order.filter((name) => controlPlane.includes(name));
   const lines = [
-    ...opening(facts, target, say),
-    ...snapshotSteps(facts, say),
-    ...controlPlaneSteps({ first, others, target, say }),
-    ...nodeSteps({ facts, controlPlane, target, say }),
-    ...restoring(facts, say),
-    ...overview(facts, order, say),
+    ...opening(facts, target, alias),
+    ...snapshotSteps(facts, alias),
+    ...controlPlaneSteps({ first, others, target, alias }),
+    ...nodeSteps({ facts, controlPlane, target, alias }),
+    ...restoreSteps(facts, alias),
+    ...overview(facts, order, alias),
   ];
   return `${lines.join("\n")}\n`;
 }
 
-type Say = (text: string) => string;
+type Alias = (text: string) => string;
 
 /** A name with one of these words is written as a shell variable, until the table at the end. */
 const STEP_WORDS = /kubeadm|drain|cordon/i;
 
-/** @returns a function that gives a name as it is, or as `$NAME_<n>` if it could be taken for a step. */
-function aliases(texts: readonly string[]): Say {
+/** @returns a function that replaces a name with `$NAME_<n>` if it could be mistaken for a step. */
+function aliases(texts: readonly string[]): Alias {
   const known = new Map<string, string>();
   for (const text of texts) {
     if (STEP_WORDS.test(text) && !known.has(text)) known.set(text, `$NAME_${known.size + 1}`);
@@ -84,28 +83,30 @@ function aliases(texts: readonly string[]): Say {
   return (text) => known.get(text) ?? text.replace(/\s+/g, " ");
 }
 
-function opening(facts: RunbookFacts, target: string, say: Say): string[] {
+function opening(facts: RunbookFacts, target: string, alias: Alias): string[] {
   const { serverVersions } = facts;
   const window = skewWindow([...serverVersions, target].map((version) => minorOf(version)));
-  const aliased = [...facts.nodes.map(({ name }) => name), facts.cluster].some((name) => say(name) !== name);
+  const aliased = [...facts.nodes.map(({ name }) => name), facts.cluster].some(
+    (name) => alias(name) !== name,
+  );
   return [
-    `# Upgrade of ${say(facts.cluster)} to ${target}`,
+    `# Upgrade of ${alias(facts.cluster)} to ${target}`,
     "",
     "## What cannot be undone",
     "",
-    `Step 6 writes the cluster's stored data as ${target} wants it; from then on there is no way to go back by a command.`,
+    `Step 6 converts the cluster's stored data for ${target}. No command can undo that.`,
     "A downgrade does not exist: no supported path leads to an earlier minor or patch of the control plane.",
     "The only way back is to restore the snapshot of step 1, and everything written since then is lost.",
     "Minor versions cannot be skipped: they go one at a time, and the control plane goes before the nodes.",
     "",
-    "## Where it stands",
+    "## Current state",
     "",
     `- API servers: ${[...new Set(serverVersions)].join(", ")}; target: ${target}.`,
     ...(facts.clusterUid === undefined
       ? []
       : [`- UID of the namespace kube-system: ${facts.clusterUid}. If it differs, stop: wrong cluster.`]),
     `- ${facts.nodes.length} nodes; all are listed with roles and versions at the end.`,
-    `- While it lasts, kubelets from ${formatMinor(window.kubelet.min)} to ${formatMinor(window.kubelet.max)} and ` +
+    `- During the upgrade, kubelets from ${formatMinor(window.kubelet.min)} to ${formatMinor(window.kubelet.max)} and ` +
       `kubectl from ${formatMinor(window.kubectl.min)} to ${formatMinor(window.kubectl.max)} are supported (${SKEW_RULE}).`,
     ...(aliased
       ? ["- Some names are written as $NAME_1, $NAME_2, …; set these variables first, from the last section."]
@@ -114,9 +115,9 @@ function opening(facts: RunbookFacts, target: string, say: Say): string[] {
   ];
 }
 
-function snapshotSteps({ snapshotPath, etcdEndpoints }: RunbookFacts, say: Say): string[] {
-  const endpoints = etcdEndpoints === undefined ? "" : ` --endpoints=${say(etcdEndpoints)}`;
-  const file = shellWord(say(snapshotPath));
+function snapshotSteps({ snapshotPath, etcdEndpoints }: RunbookFacts, alias: Alias): string[] {
+  const endpoints = etcdEndpoints === undefined ? "" : ` --endpoints=${alias(etcdEndpoints)}`;
+  const file = shellWord(alias(snapshotPath));
   return [
     "## Before anything changes",
     "",
@@ -132,24 +133,24 @@ function controlPlaneSteps(given: {
   first: string;
   others: readonly string[];
   target: string;
-  say: Say;
+  alias: Alias;
 }): string[] {
-  const { first, others, target, say } = given;
+  const { first, others, target, alias } = given;
   const version = target.replace(/^v/, "");
   return [
     "## The control plane",
     "",
-    `4. On ${say(first)}, the first control-plane node, install the tool at ${version} and read what it would do:`,
+    `4. On ${alias(first)}, the first control-plane node, install the tool at ${version} and read what it would do:`,
     "   `kubeadm upgrade plan`",
     "   Here and below, append the flags of `upgrade.machine.kubeadmFlags` if the stack sets any.",
-    `5. Read its list of manual steps and of components to upgrade by hand. Go on only when there is none left.`,
-    `6. Still on ${say(first)}, and on no other node:`,
+    "5. Complete the manual steps and component upgrades that it lists before you continue.",
+    `6. Still on ${alias(first)}, and on no other node:`,
     `   \`kubeadm upgrade apply ${target}\``,
-    "7. On every other control-plane node, one after the other, each healthy again before the next:",
+    "7. On every other control-plane node, one at a time, waiting until each is healthy again:",
     "   `kubeadm upgrade node`",
     others.length === 0
-      ? "   There is no other in this cluster."
-      : `   They are, in this order: ${others.map(say).join(", ")}.`,
+      ? "   This cluster has no other control-plane node."
+      : `   They are, in this order: ${others.map(alias).join(", ")}.`,
     "",
   ];
 }
@@ -158,7 +159,7 @@ interface NodePart {
   readonly facts: RunbookFacts;
   readonly controlPlane: readonly string[];
   readonly target: string;
-  readonly say: Say;
+  readonly alias: Alias;
 }
 
 function nodeSteps(part: NodePart): string[] {
@@ -171,26 +172,26 @@ function nodeSteps(part: NodePart): string[] {
       `### Stage ${stage}`,
       "",
       ...nodes.flatMap((name) => oneNode(part, name, versions.get(name) ?? "unknown")),
-      `After ${stage}, go on only if all of this holds; else stop, and leave the other nodes as they are:`,
+      `After ${stage}, continue only if all of the following hold. Otherwise stop and leave the other nodes as they are:`,
       "",
-      ...checks.map((check) => `- ${aside(check)}`),
+      ...checks.map((check) => `- ${oneLine(check)}`),
       "",
     ]),
   ];
 }
 
-function oneNode({ controlPlane, target, say }: NodePart, name: string, from: string): string[] {
+function oneNode({ controlPlane, target, alias }: NodePart, name: string, from: string): string[] {
   const version = target.replace(/^v/, "");
   const tool = controlPlane.includes(name) ? [] : ["   `kubeadm upgrade node`"];
   return [
-    `Node ${say(name)}, kubelet ${from} to ${target}:`,
+    `Node ${alias(name)}, kubelet ${from} to ${target}:`,
     "",
     ...tool,
-    `   \`kubectl drain "${say(name)}" --ignore-daemonsets --timeout=30m\``,
-    "   If that refuses, look at each pod it names and save what is worth keeping; force nothing.",
+    `   \`kubectl drain "${alias(name)}" --ignore-daemonsets --timeout=30m\``,
+    "   If that command refuses, inspect each pod that it names and save any data that you need. Do not force it.",
     `   install kubelet and kubectl ${version} on it, then: \`systemctl daemon-reload && systemctl restart kubelet\``,
-    `   \`kubectl wait --for=condition=Ready "node/${say(name)}" --timeout=10m\``,
-    `   \`kubectl uncordon "${say(name)}"\``,
+    `   \`kubectl wait --for=condition=Ready "node/${alias(name)}" --timeout=10m\``,
+    `   \`kubectl uncordon "${alias(name)}"\``,
     "",
   ];
 }
@@ -198,30 +199,30 @@ function oneNode({ controlPlane, target, say }: NodePart, name: string, from: st
 const shellWord = (text: string): string =>
   /^[$\w./:@%+=,-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 
-/** A check in the owner's words comes after the first steps of all kinds, so it may say what it likes, on one line. */
-const aside = (text: string): string => text.replace(/\s+/g, " ").trim();
+/** The user's checks appear after the first step of each kind, so they may contain any words. */
+const oneLine = (text: string): string => text.replace(/\s+/g, " ").trim();
 
-function restoring({ snapshotPath }: RunbookFacts, say: Say): string[] {
+function restoreSteps({ snapshotPath }: RunbookFacts, alias: Alias): string[] {
   return [
     "## The way back",
     "",
     "Stop every API server, then restore on each etcd member with that member's own name and peer URLs, and start the",
     "control plane at its former version again:",
     "",
-    `   \`etcdutl snapshot restore ${shellWord(say(snapshotPath))} --name … --initial-cluster … --initial-advertise-peer-urls … --data-dir …\``,
+    `   \`etcdutl snapshot restore ${shellWord(alias(snapshotPath))} --name … --initial-cluster … --initial-advertise-peer-urls … --data-dir …\``,
     "",
   ];
 }
 
-function overview(facts: RunbookFacts, order: readonly string[], say: Say): string[] {
+function overview(facts: RunbookFacts, order: readonly string[], alias: Alias): string[] {
   const stageOf = new Map(
     facts.rollout.stages.flatMap(({ stage, nodes }) => nodes.map((name) => [name, stage] as const)),
   );
   const byName = new Map(facts.nodes.map((node) => [node.name, node]));
   const texts = [...order, facts.cluster, facts.snapshotPath, facts.etcdEndpoints ?? ""];
   const variables = [...new Set(texts)]
-    .filter((text) => say(text) !== text)
-    .map((text) => `    ${say(text).slice(1)}=${shellWord(text)}`);
+    .filter((text) => alias(text) !== text)
+    .map((text) => `    ${alias(text).slice(1)}=${shellWord(text)}`);
   return [
     "## Nodes and names",
     "",

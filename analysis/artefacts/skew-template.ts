@@ -3,10 +3,11 @@
  * Works on parsed data; YAML is read and written elsewhere.
  */
 
-import type { Finding } from "../finding.ts";
+import { defineRule, type Finding } from "../finding.ts";
 import { SKEW_ANSWER_KEYS, SKEW_RULE, type SkewAnswers, skewAnswers } from "../versions/skew.ts";
 import { didYouMean } from "../support/suggest.ts";
 import { type Minor, formatMinor, minorOf, versionFromConfig } from "../versions/versions.ts";
+import { isObject } from "../support/json.ts";
 
 export interface SkewDocument {
   /** One release line, or a list of them for a control plane in mixed versions. */
@@ -18,9 +19,16 @@ export type SkewResult =
   | { readonly ok: true; readonly document: SkewDocument }
   | { readonly ok: false; readonly findings: readonly Finding[] };
 
+const SKEW_DOCUMENT = defineRule({
+  code: "SKEW-DOCUMENT",
+  severity: "refuse",
+  rule: `a skew document has the keys apiserver and answers, and its answers follow the ${SKEW_RULE}`,
+  repair: "correct or remove the key",
+});
+
 /**
- * Fills in a template. Refused, with every problem at once: missing or unknown keys, an API server version that is
- * missing, not in quotes or no version, and an answer that is there already and wrong (a right one may stay).
+ * Fills in a template, or reports all its problems: missing or unknown keys, a missing, unquoted or malformed API
+ * server version, and wrong answers. Correct answers may already be filled in.
  */
 export function fillSkewTemplate(template: unknown): SkewResult {
   const read = readDocument(template);
@@ -29,10 +37,10 @@ export function fillSkewTemplate(template: unknown): SkewResult {
     for (const [key, given] of Object.entries(read.answers)) {
       if (isQuestion(given) || !isKey(key) || given === read.expected[key]) continue;
       findings.push(
-        problem(
+        SKEW_DOCUMENT(
           `answers.${key}`,
-          `is answered already, with ${show(given)}, where ${show(read.expected[key])} is right`,
-          'put "?" in its place, or correct it',
+          `is already answered with ${show(given)}, but the correct answer is ${show(read.expected[key])}`,
+          { repair: 'replace it with "?", or correct it' },
         ),
       );
     }
@@ -42,7 +50,7 @@ export function fillSkewTemplate(template: unknown): SkewResult {
   return { ok: true, document: { apiserver: read.apiserver, answers: read.expected } };
 }
 
-/** Everything wrong with a filled document, measured against its own `apiserver`. */
+/** Checks a completed document against its own `apiserver`. */
 export function checkSkewDocument(document: unknown): Finding[] {
   const read = readDocument(document);
   const findings = [...read.findings];
@@ -51,8 +59,8 @@ export function checkSkewDocument(document: unknown): Finding[] {
     const right = read.expected[key];
     if (given === right) continue;
     const seen = isQuestion(given) ? "is not answered" : `is ${show(given)}`;
-    const hint = typeof given === "number" ? "; in quotes, since YAML makes 1.30 a 1.3" : "";
-    findings.push(problem(`answers.${key}`, seen, `write ${show(right)}${hint}`));
+    const hint = typeof given === "number" ? "; in quotes, because YAML reads 1.30 as 1.3" : "";
+    findings.push(SKEW_DOCUMENT(`answers.${key}`, seen, { repair: `write ${show(right)}${hint}` }));
   }
   return findings;
 }
@@ -67,15 +75,15 @@ interface Read {
 
 function readDocument(value: unknown): Read {
   if (!isObject(value)) {
-    const finding = problem("skew document", "is no mapping", "give it the keys apiserver and answers");
+    const finding = SKEW_DOCUMENT("skew document", "is not a mapping", {
+      repair: "give it the keys apiserver and answers",
+    });
     return { findings: [finding], apiserver: null, answers: null, expected: null };
   }
   const findings: Finding[] = [];
   for (const key of Object.keys(value)) {
     if (key !== "apiserver" && key !== "answers") {
-      findings.push(
-        problem(key, `is no known key${didYouMean(key, ["apiserver", "answers"])}`, "take it away"),
-      );
+      findings.push(SKEW_DOCUMENT(key, `is not a known key${didYouMean(key, ["apiserver", "answers"])}`));
     }
   }
   const apiserver = readApiservers(value["apiserver"], findings);
@@ -90,19 +98,24 @@ function readApiservers(
 ): { readonly text: string | readonly string[]; readonly minors: readonly Minor[] } | null {
   if (value === undefined) {
     findings.push(
-      problem("apiserver", "is missing", 'give the API server\'s version, e.g. apiserver: "1.34"'),
+      SKEW_DOCUMENT("apiserver", "is missing", {
+        repair: 'set the API server\'s version, e.g. apiserver: "1.34"',
+      }),
     );
     return null;
   }
   const list: readonly unknown[] = Array.isArray(value) ? value : [value];
-  if (list.length === 0) findings.push(problem("apiserver", "is an empty list", "name at least one version"));
+  if (list.length === 0)
+    findings.push(SKEW_DOCUMENT("apiserver", "is an empty list", { repair: "list at least one version" }));
   const texts: string[] = [];
   list.forEach((item, index) => {
     const read = versionFromConfig(item);
     if (read.ok) texts.push(read.version.text);
     else
       findings.push(
-        problem(Array.isArray(value) ? `apiserver.${index}` : "apiserver", read.message, read.repair),
+        SKEW_DOCUMENT(Array.isArray(value) ? `apiserver.${index}` : "apiserver", read.message, {
+          repair: read.repair,
+        }),
       );
   });
   if (list.length === 0 || texts.length < list.length) return null;
@@ -112,21 +125,18 @@ function readApiservers(
 
 function readAnswers(value: unknown, findings: Finding[]): Readonly<Record<string, unknown>> | null {
   if (!isObject(value)) {
-    const seen = value === undefined ? "is missing" : "is no mapping";
-    findings.push(problem("answers", seen, `give it the keys ${SKEW_ANSWER_KEYS.join(", ")}`));
+    const seen = value === undefined ? "is missing" : "is not a mapping";
+    findings.push(
+      SKEW_DOCUMENT("answers", seen, { repair: `give it the keys ${SKEW_ANSWER_KEYS.join(", ")}` }),
+    );
     return null;
   }
   const missing = SKEW_ANSWER_KEYS.filter((key) => !Object.hasOwn(value, key));
-  for (const key of missing) findings.push(problem(`answers.${key}`, "is missing", `add it: ${key}: "?"`));
+  for (const key of missing)
+    findings.push(SKEW_DOCUMENT(`answers.${key}`, "is missing", { repair: `add it: ${key}: "?"` }));
   for (const key of Object.keys(value)) {
     if (isKey(key)) continue;
-    findings.push(
-      problem(
-        `answers.${key}`,
-        `is no known key${didYouMean(key, missing)}`,
-        "take it away, or correct its name",
-      ),
-    );
+    findings.push(SKEW_DOCUMENT(`answers.${key}`, `is not a known key${didYouMean(key, missing)}`));
   }
   return value;
 }
@@ -136,18 +146,13 @@ function answersFor(minors: readonly Minor[], findings: Finding[]): SkewAnswers 
     return skewAnswers(minors);
   } catch (error) {
     const why = error instanceof RangeError ? error.message : String(error);
-    findings.push(
-      problem(
-        "apiserver",
-        why,
-        `bring the lists of versions (${minors.map(formatMinor).join(", ")}) within one minor`,
-      ),
-    );
+    const repair = `keep the listed versions (${minors.map(formatMinor).join(", ")}) within one minor`;
+    findings.push(SKEW_DOCUMENT("apiserver", why, { repair }));
     return null;
   }
 }
 
-/** YAML makes of a bare `?` a null, or a mapping of nothing to nothing. */
+/** YAML parses a bare `?` as null, or as a mapping with an empty key. */
 const isQuestion = (value: unknown): boolean =>
   value === null ||
   (typeof value === "string" && /^\s*\?*\s*$/.test(value)) ||
@@ -155,11 +160,4 @@ const isQuestion = (value: unknown): boolean =>
 
 const isKey = (key: string): key is keyof SkewAnswers => SKEW_ANSWER_KEYS.some((known) => known === key);
 
-const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === "object" && value !== null && !Array.isArray(value);
-
 const show = (value: unknown): string => (value === undefined ? "nothing" : JSON.stringify(value));
-
-function problem(subject: string, message: string, repair: string): Finding {
-  return { code: "SKEW-DOCUMENT", severity: "refuse", subject, message, rule: SKEW_RULE, repair };
-}

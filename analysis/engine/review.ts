@@ -1,7 +1,10 @@
-/** The engine's account of a preview (`--event-log`), as findings: what a gate in CI goes by. */
+/** Turns the engine's event log of a preview (`--event-log`) into findings for CI. */
 import { z } from "zod";
-import { refuse, type Finding } from "../finding.ts";
-import { stepFindings, type EngineStep } from "./steps.ts";
+import { defineRule, type Finding } from "../finding.ts";
+import { parseJsonAs } from "../support/json.ts";
+import { nameInUrn } from "../support/urn.ts";
+import type { EngineStep, StageDeletes } from "./step.ts";
+import { stepFindings } from "./steps.ts";
 
 const State = z
   .object({
@@ -51,90 +54,80 @@ type Event = z.output<typeof Event>;
 
 export interface Review {
   readonly findings: readonly Finding[];
-  /** Operation to number of resources; null where the preview did not come to its end. */
+  /** The number of resources per operation; null if the preview did not finish. */
   readonly changes: Readonly<Record<string, number>> | null;
 }
 
-/** @param text  one JSON object a line; a line cut short by a killed engine is left out, and then its end is missing */
-export function reviewEvents(text: string): Review {
-  const events = text.split("\n").flatMap(readEvent);
+/** @param text  one JSON object per line. If a killed engine left a truncated line, that line is ignored. */
+export function reviewEvents(text: string, stageDeletes: StageDeletes): Review {
+  const events = text.split("\n").flatMap((line) => parseJsonAs(Event, line) ?? []);
   const steps = events.flatMap(({ resourcePreEvent }): EngineStep[] =>
     resourcePreEvent === undefined ? [] : [resourcePreEvent.metadata],
   );
   const changes = events.find(({ summaryEvent }) => summaryEvent !== undefined)?.summaryEvent ?? null;
   const findings = [
-    ...events.flatMap(errorOf),
-    ...events.flatMap(policyOf),
-    ...stepFindings(steps),
-    ...(changes === null ? [unfinished(events.length)] : []),
+    ...events.flatMap(errorFindings),
+    ...events.flatMap(policyFindings),
+    ...stepFindings(steps, stageDeletes),
+    ...(changes === null ? unfinishedFindings(events) : []),
   ];
   return { findings, changes: changes === null ? null : (changes.resourceChanges ?? {}) };
 }
 
-function readEvent(line: string): Event[] {
-  try {
-    const event = Event.safeParse(JSON.parse(line));
-    return event.success ? [event.data] : [];
-  } catch {
-    return [];
-  }
+const PREVIEW_UNFINISHED = defineRule({
+  code: "PREVIEW-UNFINISHED",
+  severity: "refuse",
+  rule: "an incomplete preview never counts as passed",
+  repair: "fix the other findings and preview again",
+});
+
+function unfinishedFindings(events: readonly Event[]): Finding[] {
+  if (events.length > 0)
+    return [PREVIEW_UNFINISHED("preview", "did not finish, so its remaining steps are unknown")];
+  const repair = "pass the file that `--event-log` wrote; that option needs PULUMI_DEBUG_COMMANDS=true";
+  return [PREVIEW_UNFINISHED("preview", "the file contains no engine events", { repair })];
 }
 
-const unfinished = (events: number): Finding =>
-  refuse(
-    "PREVIEW-UNFINISHED",
-    "preview",
-    events === 0
-      ? "none of the engine's events is in this file"
-      : "did not come to its end: what it did not get to is not known",
-    "what is not known is not passed",
-    events === 0
-      ? "name the file that `--event-log` wrote; the engine has that option with PULUMI_DEBUG_COMMANDS=true"
-      : "mend what is named beside this, and preview again",
-  );
+const ENGINE_ERROR = defineRule({
+  code: "ENGINE-ERROR",
+  severity: "refuse",
+  rule: "a preview must finish without errors",
+  repair: "fix the error in the message",
+});
 
-function errorOf({ diagnosticEvent }: Event): Finding[] {
+function errorFindings({ diagnosticEvent }: Event): Finding[] {
   if (diagnosticEvent?.severity !== "error") return [];
   const { urn, message } = diagnosticEvent;
-  return [
-    refuse(
-      "ENGINE-ERROR",
-      urn === "" ? "preview" : nameOf(urn),
-      plain(message),
-      "a preview without errors",
-      "mend what the message names",
-    ),
-  ];
+  return [ENGINE_ERROR(urn === "" ? "preview" : nameInUrn(urn), withoutColours(message))];
 }
 
-/** How @pulumi/policy tells that a policy was not run: as advice, mandatory or not (pulumi/pulumi-policy#258). */
+/** @pulumi/policy reports a skipped policy as advisory, even if it is mandatory (pulumi/pulumi-policy#258). */
 const SKIPPED = /^can't run policy .* during preview/;
 
-function policyOf({ policyEvent }: Event): Finding[] {
+/** Any pack may report a violation, so the code and rule come from the event instead of `defineRule`. */
+function policyFindings({ policyEvent }: Event): Finding[] {
   if (policyEvent === undefined) return [];
   const { policyName, policyPackName, resourceUrn, enforcementLevel } = policyEvent;
-  // @pulumi/policy puts the policy's description before what the policy itself reports.
-  const [demand = "", ...words] = plain(policyEvent.message).split("\n");
-  const said = (word: string): string | undefined =>
-    words
-      .find((line) => line.trimStart().startsWith(`${word}:`))
+  // @pulumi/policy puts the policy's description on the first line.
+  const [description = "", ...lines] = withoutColours(policyEvent.message).split("\n");
+  const field = (label: string): string | undefined =>
+    lines
+      .find((line) => line.trimStart().startsWith(`${label}:`))
       ?.replace(/^\s*\w+:\s*/, "")
       .trim();
-  const skipped = SKIPPED.test(demand);
-  const what = words[0]?.trim() ?? demand;
+  const skipped = SKIPPED.test(description);
+  const what = lines[0]?.trim() ?? description;
   return [
     {
       code: policyName,
       severity: skipped || enforcementLevel !== "advisory" ? "refuse" : "warn",
-      subject: resourceUrn === "" ? "stack" : nameOf(resourceUrn),
-      message: skipped ? `not decided: ${demand}` : what,
-      rule: said("why") ?? (skipped ? `a rule of the policy pack ${policyPackName}` : demand),
-      repair: said("repair") ?? "see the pack's own documentation",
+      subject: resourceUrn === "" ? "stack" : nameInUrn(resourceUrn),
+      message: skipped ? `not decided: ${description}` : what,
+      rule: field("why") ?? (skipped ? `a rule of the policy pack ${policyPackName}` : description),
+      repair: field("repair") ?? "see the pack's documentation",
     },
   ];
 }
 
 /** The engine marks colours as `<{%fg 1%}>`. */
-const plain = (text: string): string => text.replace(/<\{%.*?%\}>/g, "").trim();
-
-const nameOf = (urn: string): string => urn.split("::").slice(3).join("::");
+const withoutColours = (text: string): string => text.replace(/<\{%.*?%\}>/g, "").trim();

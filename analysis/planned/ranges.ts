@@ -1,28 +1,37 @@
-/** Address ranges of VPCs in a preview, and whether a peering can join them. */
+/** The CIDRs of the VPCs in a preview, and whether the VPCs can be peered. */
 import type { AwsFacts } from "../aws.ts";
 import type { PlannedResource } from "../world.ts";
-import { refuse, type Finding } from "../finding.ts";
+import { defineRule, type Finding } from "../finding.ts";
 import { overlaps, parseRange } from "../vpc/ranges.ts";
 import { textOf, type Planned } from "./resources.ts";
 
 export const VPC = "aws:ec2/vpc:Vpc";
-const MORE_RANGES = "aws:ec2/vpcIpv4CidrBlockAssociation:VpcIpv4CidrBlockAssociation";
+const SECONDARY_CIDR = "aws:ec2/vpcIpv4CidrBlockAssociation:VpcIpv4CidrBlockAssociation";
 
-/** Of a VPC by its id, or as it is made. Null: not known. */
+/** The CIDRs of an existing VPC (`id`) or of one in the preview (`declared`). Null if they are unknown. */
 export function rangesOf(
   planned: Planned,
   aws: AwsFacts | undefined,
   id: string | null | undefined,
-  made: PlannedResource | null,
+  declared: PlannedResource | null,
 ): readonly string[] | null {
   const known = aws?.vpcs.find((vpc) => vpc.id === id)?.cidrs;
-  if (known !== undefined || made === null) return known ?? null;
-  const more = planned.ofType(MORE_RANGES).filter(({ dependencies }) => dependencies.includes(made.urn));
-  const ranges = [made, ...more].map((one) => textOf(one, "cidrBlock"));
+  if (known !== undefined || declared === null) return known ?? null;
+  const more = planned
+    .ofType(SECONDARY_CIDR)
+    .filter(({ dependencies }) => dependencies.includes(declared.urn));
+  const ranges = [declared, ...more].map((one) => textOf(one, "cidrBlock"));
   return ranges.every((range) => typeof range === "string") ? ranges : null;
 }
 
-/** A peering says which VPCs it joins by their ids, and by what it waits for where they are made with it. */
+const PEERING_OVERLAP = defineRule({
+  code: "PEERING-OVERLAP",
+  severity: "refuse",
+  rule: "VPCs with overlapping CIDRs cannot be peered, even if only secondary CIDRs overlap (VPC peering guide)",
+  repair: "give the new VPC CIDRs that do not overlap",
+});
+
+/** A peering identifies existing VPCs by ID, and VPCs from the same update by its dependencies. */
 export function peeredRangeFindings(
   planned: Planned,
   aws: AwsFacts | undefined,
@@ -31,24 +40,21 @@ export function peeredRangeFindings(
   const named = ["vpcId", "peerVpcId"]
     .map((key) => rangesOf(planned, aws, textOf(peering, key), null))
     .filter((ranges) => ranges !== null);
-  const waited = planned.ofType(VPC).filter(({ urn }) => peering.dependencies.includes(urn));
-  const made = waited.map((vpc) => rangesOf(planned, aws, null, vpc));
-  // One that is there may be both: named, and waited for.
-  const fresh = made.filter((_, index) => waited[index]?.op === "create");
-  const [one, other] = [named, made, [...named, ...fresh]].find((sides) => sides.length === 2) ?? [];
+  const dependedOn = planned.ofType(VPC).filter(({ urn }) => peering.dependencies.includes(urn));
+  const declared = dependedOn.map((vpc) => rangesOf(planned, aws, null, vpc));
+  // An existing VPC may be both named by ID and a dependency.
+  const fresh = declared.filter((_, index) => dependedOn[index]?.op === "create");
+  const [one, other] = [named, declared, [...named, ...fresh]].find((sides) => sides.length === 2) ?? [];
   return (one ?? [])
     .flatMap((a) => (other ?? []).map((b) => [a, b] as const))
     .filter(([a, b]) => {
-      const [own, its] = [parseRange(a), parseRange(b)];
-      return own !== null && its !== null && overlaps(own, its);
+      const [left, right] = [parseRange(a), parseRange(b)];
+      return left !== null && right !== null && overlaps(left, right);
     })
     .map(([a, b]) =>
-      refuse(
-        "PEERING-OVERLAP",
+      PEERING_OVERLAP(
         `${peering.type} ${peering.name}`,
-        `is to join VPCs whose ranges overlap: ${a} and ${b}`,
-        "VPCs with an address in common cannot be peered, also where only secondary ranges overlap (VPC peering guide)",
-        "give the new VPC ranges of its own",
+        `would connect VPCs whose CIDRs overlap: ${a} and ${b}`,
       ),
     );
 }

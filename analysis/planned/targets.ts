@@ -1,11 +1,11 @@
-/** Targets of a preview: registered one by one, or by their Auto Scaling group. */
+/** Checks the load balancer targets in a preview, whether registered individually or by an Auto Scaling group. */
 import type { AwsFacts } from "../aws.ts";
 import type { PlannedResource } from "../world.ts";
 import type { Finding } from "../finding.ts";
-import { attachedGroupFindings, targetFindings, type PlannedTarget } from "../vpc/network.ts";
-import type { Judged } from "./peerings.ts";
+import { commandFor, sourceOf } from "../parts.ts";
+import { attachedGroupFindings, TARGET_ZONE, targetFindings, type PlannedTarget } from "../vpc/network.ts";
 import { rangesOf, VPC } from "./ranges.ts";
-import { textOf, type Planned } from "./resources.ts";
+import { textOf, type PartialFindings, type Planned } from "./resources.ts";
 
 const GROUPS = ["aws:lb/targetGroup:TargetGroup", "aws:alb/targetGroup:TargetGroup"];
 const REGISTERED = [
@@ -21,68 +21,69 @@ const INSTANCE = "aws:ec2/instance:Instance";
 const SUBNET = "aws:ec2/subnet:Subnet";
 
 const NOT_KNOWN = {
-  group: "target groups that are in no preview: aws elbv2 describe-target-groups",
-  instance: "instances: aws ec2 describe-instances",
-  subnet: "subnets: aws ec2 describe-subnets",
-  vpc: "VPCs: aws ec2 describe-vpcs",
+  group: `target groups outside the preview: ${commandFor("aws.targetGroups")}`,
+  instance: sourceOf("aws.instances"),
+  subnet: sourceOf("aws.subnets"),
+  vpc: sourceOf("aws.vpcs"),
 } as const;
 
 interface Group {
   readonly name: string;
   readonly vpc: string;
-  /** Null: the target tells it. */
+  /** Null if it has to be inferred from the target. */
   readonly targetType: "instance" | "ip" | null;
-  /** Of its VPC. Null: not known. */
+  /** The CIDRs of its VPC; null if they are unknown. */
   readonly ranges: readonly string[] | null;
 }
 
-export function plannedTargetFindings(planned: Planned, aws: AwsFacts | undefined): Judged {
+export function plannedTargetFindings(planned: Planned, aws: AwsFacts | undefined): PartialFindings {
   const missing = new Set<string>();
   const find = new Finder(planned, aws);
-  const lack = (what: keyof typeof NOT_KNOWN): Finding[] => {
+  const noteMissing = (what: keyof typeof NOT_KNOWN): Finding[] => {
     missing.add(NOT_KNOWN[what]);
     return [];
   };
   const registered = planned.ofType(...REGISTERED).flatMap((one) => {
     const given = textOf(one, "targetId");
-    const made = given === null ? planned.named(one, INSTANCE) : null;
-    const id = given ?? made?.name;
-    // A function or a load balancer has an ARN, and no address of its own.
+    const declared = given === null ? planned.soleDependency(one, INSTANCE) : null;
+    const id = given ?? declared?.name;
+    // Lambda functions and load balancers are registered by ARN and have no address.
     if (id === undefined || id.startsWith("arn:")) return [];
     const group = find.group(one, "targetGroupArn");
-    if (group === null) return lack("group");
-    // What is not known yet is the address of a machine that is made.
-    if (made !== null && group.targetType !== "instance") return [];
-    const instance = made !== null || id.startsWith("i-");
-    const vpc = made !== null ? find.vpcOf(made) : instance ? find.vpcOfInstance(id) : "";
-    if (vpc === null) return lack(made === null ? "instance" : "subnet");
+    if (group === null) return noteMissing("group");
+    // The unknown value is the address of a new instance.
+    if (declared !== null && group.targetType !== "instance") return [];
+    const instance = declared !== null || id.startsWith("i-");
+    const vpc = declared !== null ? find.vpcOf(declared) : instance ? find.vpcOfInstance(id) : "";
+    if (vpc === null) return noteMissing(declared === null ? "instance" : "subnet");
     const target: PlannedTarget = instance
       ? { instance: id, vpc }
       : { ip: id, availabilityZone: textOf(one, "availabilityZone") ?? null };
     const targetType = group.targetType ?? (instance ? "instance" : "ip");
     const found = targetFindings({ ...group, targetType, ranges: group.ranges ?? [] }, [target]);
-    if (group.ranges === null && found.some(({ code }) => code === "TARGET-ZONE")) return lack("vpc");
-    return found.map(at(one));
+    if (group.ranges === null && found.some(({ code }) => code === TARGET_ZONE.code))
+      return noteMissing("vpc");
+    return found.map(reportOn(one));
   });
   const attached = [
-    ...planned.ofType(...ATTACHED).map((one) => [one, planned.named(one, SCALING)] as const),
+    ...planned.ofType(...ATTACHED).map((one) => [one, planned.soleDependency(one, SCALING)] as const),
     ...planned.ofType(SCALING).map((one) => [one, one] as const),
   ].flatMap(([one, scaling]) => {
     const groups = find.groups(one);
     if (groups.length === 0) return [];
     const vpc =
       scaling === null ? find.vpcOfScaling(textOf(one, "autoscalingGroupName")) : find.vpcOf(scaling);
-    if (vpc === null) return lack("subnet");
+    if (vpc === null) return noteMissing("subnet");
     const name = scaling?.name ?? textOf(one, "autoscalingGroupName") ?? "";
     return groups.flatMap((group) =>
-      group === null ? lack("group") : attachedGroupFindings(group, { name, vpc }).map(at(one)),
+      group === null ? noteMissing("group") : attachedGroupFindings(group, { name, vpc }).map(reportOn(one)),
     );
   });
   return { findings: [...registered, ...attached], missing: [...missing] };
 }
 
-/** Of what would register the targets: the group itself may be in order, and in no preview. */
-const at =
+/** Reports a finding on the resource that registers the targets. The target group may be valid, or outside the preview. */
+const reportOn =
   ({ type, name }: PlannedResource) =>
   (finding: Finding): Finding => ({
     ...finding,
@@ -90,7 +91,7 @@ const at =
     message: `${finding.subject} ${finding.message}`,
   });
 
-/** In the preview what is made now, in AWS what is there. Null: in neither. */
+/** Looks up new resources in the preview and existing ones in AWS. Methods return null if neither has the resource. */
 class Finder {
   readonly #planned: Planned;
   readonly #aws: AwsFacts | undefined;
@@ -102,10 +103,10 @@ class Finder {
 
   group(one: PlannedResource, key: string): Group | null {
     const arn = textOf(one, key);
-    return typeof arn === "string" ? this.#groupByArn(arn) : (this.#made(one)[0] ?? null);
+    return typeof arn === "string" ? this.#groupByArn(arn) : (this.#declared(one)[0] ?? null);
   }
 
-  /** All that an Auto Scaling group, or its attachment, names. */
+  /** The target groups that an Auto Scaling group or its attachment references. */
   groups(one: PlannedResource): readonly (Group | null)[] {
     const { targetGroupArns, lbTargetGroupArn, trafficSources, trafficSource } = one.inputs;
     const sources = [trafficSources, trafficSource].flat().map((source) => {
@@ -118,20 +119,20 @@ class Finder {
     const arns = [targetGroupArns, lbTargetGroupArn, sources].flat().filter(Boolean);
     const known = arns.filter((arn): arn is string => typeof arn === "string" && arn.startsWith("arn:"));
     if (arns.length === 0) return [];
-    const made = known.length === arns.length ? [] : this.#made(one);
-    return [...known.map((arn) => this.#groupByArn(arn)), ...made];
+    const declared = known.length === arns.length ? [] : this.#declared(one);
+    return [...known.map((arn) => this.#groupByArn(arn)), ...declared];
   }
 
   vpcOfInstance(id: string): string | null {
     return this.#aws?.instances.find((one) => one.id === id)?.vpcId ?? null;
   }
 
-  /** Of an instance or an Auto Scaling group: that of its subnets, which may be made in the same update. */
+  /** The VPC of an instance's or Auto Scaling group's subnets, which may be created in the same update. */
   vpcOf(one: PlannedResource): string | null {
     const subnets = one.inputs["vpcZoneIdentifiers"];
     const known = this.#vpcOfSubnets(Array.isArray(subnets) ? subnets : [one.inputs["subnetId"]]);
-    const made = this.#planned.ofType(SUBNET).find(({ urn }) => one.dependencies.includes(urn));
-    return known ?? (made === undefined ? null : this.#vpcNamed(made));
+    const declared = this.#planned.ofType(SUBNET).find(({ urn }) => one.dependencies.includes(urn));
+    return known ?? (declared === undefined ? null : this.#vpcNamed(declared));
   }
 
   vpcOfScaling(name: string | null | undefined): string | null {
@@ -153,13 +154,13 @@ class Finder {
     };
   }
 
-  /** Its id; of one that is made in the same update, which has none yet, its name here. */
+  /** The VPC's ID, or its Pulumi name if it is created in the same update and has no ID yet. */
   #vpcNamed(one: PlannedResource): string | null {
-    const made = this.#planned.named(one, VPC);
-    return textOf(one, "vpcId") ?? (made === null ? null : `the new VPC '${made.name}'`);
+    const declared = this.#planned.soleDependency(one, VPC);
+    return textOf(one, "vpcId") ?? (declared === null ? null : `the new VPC '${declared.name}'`);
   }
 
-  #made(one: PlannedResource): Group[] {
+  #declared(one: PlannedResource): Group[] {
     return this.#planned
       .ofType(...GROUPS)
       .filter(({ urn }) => one.dependencies.includes(urn))
@@ -172,7 +173,7 @@ class Finder {
             name: group.name,
             vpc,
             targetType: type === "ip" || type === "instance" ? type : null,
-            ranges: rangesOf(this.#planned, this.#aws, vpc, this.#planned.named(group, VPC)),
+            ranges: rangesOf(this.#planned, this.#aws, vpc, this.#planned.soleDependency(group, VPC)),
           },
         ];
       });

@@ -1,14 +1,14 @@
-/** For rules on settings of which some are missing or malformed: to read one of those throws (config/sound.ts). */
+/** Supports rules on a partly invalid config. Reading a missing or malformed setting throws (config/sound.ts). */
 
-/** A rule asked for a setting that is broken: it cannot be judged until that is mended. */
+/** A rule read an invalid setting, so it cannot run until that setting is fixed. */
 export class Broken extends Error {}
 
-/** Judges each by itself: one that is broken hides nothing of the others. */
+/** Like `flatMap`, but skips items that throw `Broken`, so that one invalid item does not hide the others. */
 export function eachSound<One, Result>(
   all: readonly One[],
   judge: (one: One, index: number) => readonly Result[],
 ): Result[] {
-  // By index: the list's own methods would read what is broken before anybody could catch it.
+  // Use indexes, because array methods would read an invalid item outside the `try`.
   return Array.from({ length: all.length }, (_, index) => index).flatMap((index) => {
     try {
       const one = all[index];

@@ -1,4 +1,5 @@
 /** JSON whose shape is not known yet. */
+import type { z } from "zod";
 import { errorText } from "./text.ts";
 
 export type JsonObject = Readonly<Record<string, unknown>>;
@@ -15,4 +16,11 @@ export function parseJson(text: string): Parsed {
   } catch (error) {
     return { ok: false, why: errorText(error) };
   }
+}
+
+/** Null unless `text` is a string of JSON that matches the schema. */
+export function parseJsonAs<Value>(schema: z.ZodType<Value>, text: unknown): Value | null {
+  if (typeof text !== "string") return null;
+  const json = parseJson(text);
+  return json.ok ? (schema.safeParse(json.value).data ?? null) : null;
 }

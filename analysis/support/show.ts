@@ -1,6 +1,6 @@
-/** Values of configs and files, in messages for people. */
+/** Formats config and file values for messages. */
 
-/** At most 120 characters of a value, for a message; without what stands before the `@` of a URL, which may be a password. */
+/** Truncates to 120 characters. Hides the part of a URL before `@`, which may contain a password. */
 export function show(value: unknown): string {
   const json = JSON.stringify(value) as string | undefined;
   if (json === undefined) return "nothing";
@@ -8,7 +8,7 @@ export function show(value: unknown): string {
   return text.length > 120 ? `${text.slice(0, 117)}…` : text;
 }
 
-/** `items[3].spec`, after `root`. */
+/** Appends a path such as `items[3].spec` to `root`. */
 export function pathText(root: string, path: readonly (string | number)[]): string {
   return path.reduce<string>(
     (text, part) => (typeof part === "number" ? `${text}[${part}]` : text === "" ? part : `${text}.${part}`),
@@ -17,7 +17,7 @@ export function pathText(root: string, path: readonly (string | number)[]): stri
 }
 
 const TYPES: Readonly<Record<string, string>> = {
-  string: "a text",
+  string: "a string",
   number: "a number",
   int: "a whole number",
   boolean: "true or false",
@@ -27,7 +27,7 @@ const TYPES: Readonly<Record<string, string>> = {
   null: "null",
 };
 
-/** @param expected  the type as zod calls it */
+/** @param expected  zod's name for the type */
 export function wrongType(value: unknown, expected: string): string {
   const wanted = TYPES[expected] ?? expected;
   const actual = value === null ? "null" : Array.isArray(value) ? "array" : typeof value;

@@ -1,4 +1,4 @@
-/** "Did you mean …?": the nearest of the names that would have been right. */
+/** Suggests the valid name that is closest to a misspelt one. */
 
 /**
  * Edit distance in which an insertion, a deletion, a substitution or a swap of two neighbours counts one
@@ -25,8 +25,8 @@ export function editDistance(a: string, b: string): number {
 }
 
 /**
- * The name nearest to `wrong`, or null when none is near enough to be a slip of the hand (a third of the length,
- * at least one letter). Among equally near ones the first given wins. A right name is its own suggestion.
+ * The name nearest to `wrong`, or null if none is close enough to be a typo (a third of the length,
+ * at least one letter). The first name wins a tie. A valid name returns itself.
  */
 export function nearest(wrong: string, names: Iterable<string>): string | null {
   let best: string | null = null;
@@ -34,7 +34,7 @@ export function nearest(wrong: string, names: Iterable<string>): string | null {
   for (const name of names) {
     const limit = Math.max(1, Math.floor(Math.max(wrong.length, name.length) / 3));
     if (Math.abs(wrong.length - name.length) > limit) continue;
-    // The way in which words are joined is the commonest slip, and must not cost as much as other letters.
+    // Wrong word separators are the most common typo, so they cost less than a wrong letter.
     const distance = wrong !== name && joined(wrong) === joined(name) ? 0.5 : editDistance(wrong, name);
     if (distance <= limit && distance < bestDistance) {
       best = name;
@@ -44,7 +44,7 @@ export function nearest(wrong: string, names: Iterable<string>): string | null {
   return best;
 }
 
-/** ` (did you mean "x"?)`, or nothing when no name is near. To be put behind the wrong value in a message. */
+/** Returns ` (did you mean "x"?)` to follow the wrong value in a message, or an empty string if no name is close. */
 export function didYouMean(wrong: string, names: Iterable<string>): string {
   const found = nearest(wrong, names);
   return found === null || found === wrong ? "" : ` (did you mean "${found}"?)`;

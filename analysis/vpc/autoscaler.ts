@@ -6,7 +6,7 @@
  * cloudprovider/aws/aws_manager.go (extractTaintsFromAsg).
  */
 import type { AwsFacts, GroupFacts } from "../aws.ts";
-import { warn, type Finding } from "../finding.ts";
+import { defineRule, type Finding } from "../finding.ts";
 import type { NodeFacts } from "../inventory.ts";
 import { vpcsNamed, type Worker, type WorkerQuestion } from "./select.ts";
 
@@ -59,16 +59,20 @@ export function tagObstacle({ tags }: GroupFacts, taint: Taint): string | null {
 export const hasAutoscalerTags = ({ tags }: GroupFacts): boolean =>
   Object.keys(tags).some((key) => key.startsWith(PREFIX));
 
+const GROUP_UNTAINTED = defineRule({
+  code: "GROUP-UNTAINTED",
+  severity: "warn",
+  rule: "the cluster autoscaler judges an empty group by its tags, and starts machines there unless they show the taint",
+  repair: "if the cluster autoscaler manages this group, remove the group from it before the drain",
+});
+
 export function untaggedFinding(group: GroupFacts, taint: Taint): Finding {
   const { key, value } = taintTag(taint);
   const obstacle = tagObstacle(group, taint);
-  return warn(
-    "GROUP-UNTAINTED",
-    `Auto Scaling group ${group.name}`,
-    `lacks the tag ${key}=${value}${obstacle === null ? "" : `, because ${obstacle}`}`,
-    "the cluster autoscaler judges an empty group by its tags, and starts machines there unless they show the taint",
-    obstacle === null
-      ? `aws autoscaling create-or-update-tags --tags 'ResourceId=${group.name},ResourceType=auto-scaling-group,Key=${key},Value=${value},PropagateAtLaunch=false'`
-      : "if the cluster autoscaler manages this group, remove the group from it before the drain",
-  );
+  const subject = `Auto Scaling group ${group.name}`;
+  const message = `lacks the tag ${key}=${value}`;
+  if (obstacle !== null) return GROUP_UNTAINTED(subject, `${message}, because ${obstacle}`);
+  return GROUP_UNTAINTED(subject, message, {
+    repair: `aws autoscaling create-or-update-tags --tags 'ResourceId=${group.name},ResourceType=auto-scaling-group,Key=${key},Value=${value},PropagateAtLaunch=false'`,
+  });
 }

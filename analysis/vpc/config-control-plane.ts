@@ -1,6 +1,6 @@
-/** The control plane's own move in a config of plan `vpc`: its members, its names in AWS, the API's name. */
+/** Validates `controlPlane.move` in the config of plan `vpc`: the members, the AWS names and the API's DNS names. */
 import { eachSound } from "../support/each-sound.ts";
-import { refuse, type Finding } from "../finding.ts";
+import { defineRule, type Finding } from "../finding.ts";
 import { isAddress } from "../etcd/urls.ts";
 import { plannedGroups } from "./groups.ts";
 import {
@@ -14,119 +14,120 @@ import {
 import { recordFindings } from "./network.ts";
 import type { MemberSettings, MoveSettings, VpcRule, VpcSettings } from "./settings.ts";
 
-/** A rule on a control plane that moves. `path`: of its settings. */
-const moving =
-  (judge: (move: MoveSettings, path: string, settings: VpcSettings, root: string) => Finding[]): VpcRule =>
+/** A rule that applies only if the control plane moves. `path` is the config path of `move`. */
+const moveRule =
+  (
+    findingsOf: (move: MoveSettings, path: string, settings: VpcSettings, root: string) => Finding[],
+  ): VpcRule =>
   (settings, root) => {
     const { move } = settings.controlPlane;
-    return move === undefined ? [] : judge(move, `${root}.controlPlane.move`, settings, root);
+    return move === undefined ? [] : findingsOf(move, `${root}.controlPlane.move`, settings, root);
   };
 
 export const etcdNameOf = ({ etcd, name }: Pick<MemberSettings, "etcd" | "name">): string => etcd ?? name;
 
 type Values = Readonly<Record<string, string>>;
 
-/** Names of Auto Scaling groups, by their settings. */
+/** A member's Auto Scaling group names, keyed by setting. */
 const groupsOf = ({ group, etcdGroup }: MemberSettings): Values =>
   etcdGroup === undefined ? { group } : { group, etcdGroup };
 
-/** What each member has of its own, by setting, and why. */
-const OWN: readonly (readonly [of: (member: MemberSettings) => Values, why: string])[] = [
-  [({ name }) => ({ name }), "a member's stage and its resources are called after it"],
+/** The settings that members must not share, each with its rule. */
+const UNIQUE_SETTINGS: readonly (readonly [of: (member: MemberSettings) => Values, why: string])[] = [
+  [({ name }) => ({ name }), "a member's stage and resources are named after it"],
   [
     groupsOf,
-    "each machine is an Auto Scaling group of its own, whose name is unique in the region (Auto Scaling API, CreateAutoScalingGroup)",
+    "each machine has its own Auto Scaling group, whose name is unique in the region (Auto Scaling API, CreateAutoScalingGroup)",
   ],
   [
     ({ volume }) => ({ volume }),
-    "a volume has the data of one member: two that write to it destroy it (EC2 user guide, Amazon EBS Multi-Attach)",
+    "a volume holds one member's data, and two writers would destroy it (EC2 user guide, Amazon EBS Multi-Attach)",
   ],
-  [
-    (member) => ({ etcd: etcdNameOf(member) }),
-    "etcd lists each member under a name of its own, by which it is told to move",
-  ],
+  [(member) => ({ etcd: etcdNameOf(member) }), "the move identifies each member by its unique name in etcd"],
 ];
 
-const membersApart = moving(({ members }, path) =>
-  eachSound(OWN, ([of, why]) => {
+const MEMBER_TWICE = defineRule({
+  code: "MEMBER-TWICE",
+  severity: "refuse",
+  rule: "members must not share a name, an Auto Scaling group, a volume or an etcd name",
+  repair:
+    "compare both with `etcdctl member list -w table` and `aws autoscaling describe-auto-scaling-groups`",
+});
+
+const uniqueMembers = moveRule(({ members }, path) =>
+  eachSound(UNIQUE_SETTINGS, ([of, why]) => {
     const all = members.flatMap((member, index) =>
       Object.entries(of(member)).map(([setting, value]) => ({
         setting: `${path}.members[${index}].${setting}`,
         value,
-        // Without a name in etcd of its own a member's name counts, which is told by itself.
-        told: setting === "etcd" ? member.name : null,
+        // The etcd name defaults to the member's name, whose duplicates are reported separately.
+        fallback: setting === "etcd" ? member.name : null,
       })),
     );
-    return all.flatMap(({ setting, value, told }) => {
+    return all.flatMap(({ setting, value, fallback }) => {
       const first = all.find((one) => one.value === value);
       if (first === undefined || first.setting === setting) return [];
-      if (told !== null && told === first.told) return [];
-      return [
-        refuse(
-          "MEMBER-TWICE",
-          setting,
-          `'${value}' is that of ${first.setting} as well`,
-          why,
-          "compare both with `etcdctl member list -w table` and `aws autoscaling describe-auto-scaling-groups`",
-        ),
-      ];
+      if (fallback !== null && fallback === first.fallback) return [];
+      return [MEMBER_TWICE(setting, `'${value}' is also used by ${first.setting}`, { rule: why })];
     });
   }),
 );
 
-const etcdGroups = moving(({ members, etcd }, path) => {
-  const found = (setting: string, message: string): Finding[] => [
-    refuse(
-      "MEMBER-ETCD-GROUP",
-      `${path}.${setting}`,
-      message,
-      "all members are alike: etcd runs beside the API server, or on machines of its own",
-      "name the group of each member's etcd in its etcdGroup, or leave out etcdGroup everywhere, and move.etcd",
-    ),
-  ];
+const MEMBER_ETCD_GROUP = defineRule({
+  code: "MEMBER-ETCD-GROUP",
+  severity: "refuse",
+  rule: "all members have the same topology: etcd runs either next to the API server or on separate machines",
+  repair: "set etcdGroup on every member, or remove move.etcd and every etcdGroup",
+});
+
+const etcdGroups = moveRule(({ members, etcd }, path) => {
   const without = members.findIndex(({ etcdGroup }) => etcdGroup === undefined);
   const having = members.findIndex(({ etcdGroup }) => etcdGroup !== undefined);
   if (having === -1)
-    return etcd === undefined ? [] : found("etcd", "is given, while no member has an etcdGroup");
+    return etcd === undefined
+      ? []
+      : [MEMBER_ETCD_GROUP(`${path}.etcd`, "is set, but no member has an etcdGroup")];
   if (without === -1) return [];
-  return found(
-    `members[${without}].etcdGroup`,
-    `is not given, while ${path}.members[${having}] has '${members[having]?.etcdGroup ?? ""}'`,
-  );
-});
-
-const oddNumber = moving(({ members }, path) => {
-  if (members.length % 2 === 1) return [];
   return [
-    refuse(
-      "MEMBERS-EVEN",
-      `${path}.members`,
-      `are ${members.length}`,
-      'an even number of members survives no more failures than one member less, and needs more of them to agree (etcd, FAQ: "Why an odd number of cluster members?")',
-      "name every member; if there really are so many, remove one from the cluster before this plan goes on",
+    MEMBER_ETCD_GROUP(
+      `${path}.members[${without}].etcdGroup`,
+      `is not set, but ${path}.members[${having}] has '${members[having]?.etcdGroup ?? ""}'`,
     ),
   ];
 });
 
-const zonesThere = moving(({ members }, path, settings, root) =>
+const MEMBERS_EVEN = defineRule({
+  code: "MEMBERS-EVEN",
+  severity: "refuse",
+  rule: 'an even number of members tolerates no more failures than one member fewer, and needs a larger quorum (etcd, FAQ: "Why an odd number of cluster members?")',
+  repair: "list every member; if the number really is even, remove one from the cluster before continuing",
+});
+
+const oddNumber = moveRule(({ members }, path) => {
+  if (members.length % 2 === 1) return [];
+  return [MEMBERS_EVEN(`${path}.members`, `lists ${members.length} members`)];
+});
+
+const MEMBER_ZONE = defineRule({
+  code: "MEMBER-ZONE",
+  severity: "refuse",
+  rule: "both VPCs need a subnet in a member's zone, because its volume is bound to that zone (EC2 user guide, Amazon EBS volumes) and it may have to move back",
+  repair: "use the zone of the member's instance: `aws ec2 describe-instances`",
+});
+
+const zonesExist = moveRule(({ members }, path, settings, root) =>
   eachSound(members, ({ zone }, index) =>
     (["old", "new"] as const)
       .filter((side) => settings[side].zones[zone] === undefined)
       .map((side) =>
-        refuse(
-          "MEMBER-ZONE",
-          `${path}.members[${index}].zone`,
-          `${root}.${side}.zones has no ${zone}`,
-          "a member moves with its volume, which belongs to its zone (EC2 user guide, Amazon EBS volumes), and may have to move back",
-          side === "new"
-            ? `give the new VPC a subnet in ${zone}`
-            : "name the zone in which the member's instance is: `aws ec2 describe-instances`",
-        ),
+        MEMBER_ZONE(`${path}.members[${index}].zone`, `${root}.${side}.zones has no ${zone}`, {
+          repair: side === "new" ? `give the new VPC a subnet in ${zone}` : undefined,
+        }),
       ),
   ),
 );
 
-const namesFit = moving(({ members, api, securityGroup, instanceProfile }, path) => [
+const validNames = moveRule(({ members, api, securityGroup, instanceProfile }, path) => [
   ...nameFindings("securityGroup", securityGroup, `${path}.securityGroup`),
   ...nameFindings("instanceProfile", instanceProfile, `${path}.instanceProfile`),
   ...nameFindings("loadBalancer", api.loadBalancer, `${path}.api.loadBalancer`),
@@ -140,8 +141,8 @@ const namesFit = moving(({ members, api, securityGroup, instanceProfile }, path)
   ),
 ]);
 
-/** What workers have of the same kind: with the suffix, and without it before and after the migration. */
-const namesApart = moving(({ members, securityGroup, api }, path, settings, root) => {
+/** The control plane's names must differ from the workers' names, both with and without the suffix. */
+const uniqueNames = moveRule(({ members, securityGroup, api }, path, settings, root) => {
   const { ingress, workers, suffix } = settings;
   const both = (setting: string, name: string) => [
     { subject: `${root}.${setting}`, name },
@@ -149,7 +150,12 @@ const namesApart = moving(({ members, securityGroup, api }, path, settings, root
       ? []
       : [{ subject: `${root}.${setting} with the suffix`, name: suffixed(name, suffix) }]),
   ];
-  const apart = (kind: NameKind, own: string, setting: string, others: ReturnType<typeof both>): Finding[] =>
+  const conflicts = (
+    kind: NameKind,
+    own: string,
+    setting: string,
+    others: ReturnType<typeof both>,
+  ): Finding[] =>
     others
       .filter(({ name }) => nameKey(kind, name) === nameKey(kind, own))
       .flatMap((other) => duplicateNameFindings(kind, [{ name: own, subject: `${path}.${setting}` }, other]));
@@ -158,32 +164,32 @@ const namesApart = moving(({ members, securityGroup, api }, path, settings, root
     ...(suffix === "" ? [] : plannedGroups(settings, "migration")),
   ];
   return [
-    ...apart(
+    ...conflicts(
       "loadBalancer",
       api.loadBalancer,
       "api.loadBalancer",
       both("ingress.loadBalancer", ingress.loadBalancer),
     ),
-    ...apart(
+    ...conflicts(
       "targetGroup",
       api.targetGroup,
       "api.targetGroup",
       both("ingress.targetGroup", ingress.targetGroup),
     ),
-    ...apart(
+    ...conflicts(
       "securityGroup",
       securityGroup,
       "securityGroup",
       both("workers.securityGroup", workers.securityGroup),
     ),
-    // It gets a security group of its own.
-    ...apart("securityGroup", clientsGroup(api.loadBalancer), "api.loadBalancer", [
+    // The API's load balancer gets its own security group.
+    ...conflicts("securityGroup", clientsGroup(api.loadBalancer), "api.loadBalancer", [
       { subject: `${path}.securityGroup`, name: securityGroup },
       ...both("workers.securityGroup", workers.securityGroup),
     ]),
     ...members.flatMap((member, index) =>
       Object.entries(groupsOf(member)).flatMap(([setting, own]) =>
-        apart(
+        conflicts(
           "autoScalingGroup",
           own,
           `members[${index}].${setting}`,
@@ -197,15 +203,19 @@ const namesApart = moving(({ members, securityGroup, api }, path, settings, root
   ];
 });
 
-const zoneOfNames = moving(({ api: { names, zone, zoneId } }, path, { dns }) => {
+const API_ZONE = defineRule({
+  code: "API-ZONE",
+  severity: "refuse",
+  rule: "a hosted zone needs both its ID and its apex",
+  repair: "see `aws route53 list-hosted-zones`; omit both to use the zone of vpc.dns",
+});
+
+const hostedZone = moveRule(({ api: { names, zone, zoneId } }, path, { dns }) => {
   if ((zone === undefined) !== (zoneId === undefined))
     return [
-      refuse(
-        "API-ZONE",
+      API_ZONE(
         `${path}.api.${zone === undefined ? "zone" : "zoneId"}`,
-        `is not given, while ${zone === undefined ? "zoneId" : "zone"} is`,
-        "a hosted zone is told by its id and its apex together",
-        "see `aws route53 list-hosted-zones`; leave both out for the zone of vpc.dns",
+        `is not set, but ${zone === undefined ? "zoneId" : "zone"} is`,
       ),
     ];
   return names.flatMap((name, index) =>
@@ -213,118 +223,136 @@ const zoneOfNames = moving(({ api: { names, zone, zoneId } }, path, { dns }) => 
   );
 });
 
-const namesOfApi = moving(({ api: { names } }, path, { dns }, root) =>
+const API_NAME_TWICE = defineRule({
+  code: "API-NAME-TWICE",
+  severity: "refuse",
+  rule: "a DNS name points to one load balancer: either the API server's or the ingress's",
+  repair: "remove it from the list in which it does not belong",
+});
+
+const uniqueApiNames = moveRule(({ api: { names } }, path, { dns }, root) =>
   names.flatMap((name, index) => {
     const subject = `${path}.api.names[${index}]`;
     const twice = names.indexOf(name) !== index;
     if (!twice && !dns.names.includes(name)) return [];
     return [
-      refuse(
-        "API-NAME-TWICE",
-        subject,
-        `'${name}' is ${twice ? "there twice" : `one of ${root}.dns.names as well`}`,
-        "a name leads to one load balancer: that of the API server, or that of the ingress",
-        "take it out of the list where it does not belong",
-      ),
+      API_NAME_TWICE(subject, twice ? `'${name}' is listed twice` : `'${name}' is also in ${root}.dns.names`),
     ];
   }),
 );
 
-const reachable = moving(({ api }, path) => {
-  if (api.internal) return [];
-  return [
-    refuse(
-      "API-PUBLIC",
-      `${path}.api.internal`,
-      "is false",
-      "between the old load balancer and the new one the API's names lead to the private address of a member, which the internet does not reach",
-      "have clients outside use a way into the VPC and an internal load balancer before this plan moves the control plane; or leave controlPlane.move out",
-    ),
-  ];
+const API_PUBLIC = defineRule({
+  code: "API-PUBLIC",
+  severity: "refuse",
+  rule: "while the load balancer is replaced, the API's names point to a member's private address, which is unreachable from the internet",
+  repair:
+    "give external clients a route into the VPC and switch to an internal load balancer before the control plane moves; or omit controlPlane.move",
 });
 
-/** Between the two load balancers clients call a member itself, at the port in their kubeconfigs. */
-const onePort = moving(({ api: { listenerPort } }, path, { controlPlane }, root) => {
+const internalApi = moveRule(({ api }, path) => {
+  if (api.internal) return [];
+  return [API_PUBLIC(`${path}.api.internal`, "is false")];
+});
+
+const API_PORT = defineRule({
+  code: "API-PORT",
+  severity: "refuse",
+  rule: "while the load balancer is replaced, the API's names point directly to a member, and clients keep using the port in their kubeconfigs",
+  repair:
+    "add a listener on apiPort to the old load balancer, switch clients and kubelets to it, then set listenerPort to match",
+});
+
+const onePort = moveRule(({ api: { listenerPort } }, path, { controlPlane }, root) => {
   if (listenerPort === controlPlane.apiPort) return [];
   return [
-    refuse(
-      "API-PORT",
+    API_PORT(
       `${path}.api.listenerPort`,
-      `is ${listenerPort}, while ${root}.controlPlane.apiPort is ${controlPlane.apiPort}`,
-      "between the old load balancer and the new one the API's names lead to a member's own address, where clients go on to call the port that they know",
-      `give the old load balancer a listener at ${controlPlane.apiPort} too, have clients and kubelets use it, then set this to ${controlPlane.apiPort}`,
+      `is ${listenerPort}, but ${root}.controlPlane.apiPort is ${controlPlane.apiPort}`,
+      {
+        repair: `add a listener on ${controlPlane.apiPort} to the old load balancer, switch clients and kubelets to it, then set this to ${controlPlane.apiPort}`,
+      },
     ),
   ];
 });
 
-const healthPath = moving(({ api: { healthCheck } }, path) => {
+export const HEALTH_PATH = defineRule({
+  code: "HEALTH-PATH",
+  severity: "refuse",
+  rule: "only HTTP and HTTPS health checks have a path (Elastic Load Balancing API, CreateTargetGroup)",
+  repair: "remove the path, or set protocol to HTTP",
+});
+
+const healthPath = moveRule(({ api: { healthCheck } }, path) => {
   if (healthCheck.protocol !== "TCP" || healthCheck.path === undefined) return [];
   return [
-    refuse(
-      "HEALTH-PATH",
-      `${path}.api.healthCheck.path`,
-      `'${healthCheck.path}' is given for a check over TCP`,
-      "only HTTP checks have a path (Elastic Load Balancing API, CreateTargetGroup)",
-      "leave it out, or set protocol to HTTPS",
-    ),
+    HEALTH_PATH(`${path}.api.healthCheck.path`, `'${healthCheck.path}' is set for a TCP health check`, {
+      repair: "remove the path, or set protocol to HTTPS",
+    }),
   ];
 });
 
-const oldGroupTold = moving((_move, _path, { controlPlane }, root) => {
+const CONTROL_PLANE_GROUP = defineRule({
+  code: "CONTROL-PLANE-GROUP",
+  severity: "refuse",
+  rule: "members in the old and new VPCs can reach each other only if their security groups allow each other",
+  repair: "set the ID of the control-plane machines' security group: `aws ec2 describe-instances`",
+});
+
+const oldGroupSet = moveRule((_move, _path, { controlPlane }, root) => {
   if (controlPlane.securityGroup !== undefined) return [];
-  return [
-    refuse(
-      "CONTROL-PLANE-GROUP",
-      `${root}.controlPlane.securityGroup`,
-      "is not given, while the control plane is to move",
-      "members in the old VPC and in the new one reach each other by the security groups of both",
-      "give the id of the group that its machines have: `aws ec2 describe-instances`",
-    ),
-  ];
+  return [CONTROL_PLANE_GROUP(`${root}.controlPlane.securityGroup`, "is not set, but controlPlane.move is")];
 });
 
-/** A name follows its member; one name for all of them tells nothing of any. */
-const endpointsOfAll = moving(({ members }, _path, { etcd }, root) => {
+const ETCD_ENDPOINTS = defineRule({
+  code: "ETCD-ENDPOINTS",
+  severity: "refuse",
+  rule: "each member is queried individually before and after a move; named endpoints are used unchanged, because a name follows its member",
+  repair:
+    "list one name per member, or list their addresses, which are tracked through the members' Auto Scaling groups",
+});
+
+/** A name that is shared by several members cannot show the health of any one of them. */
+const endpointPerMember = moveRule(({ members }, _path, { etcd }, root) => {
   const { endpoints } = etcd;
   if (endpoints.some(isAddress) || endpoints.length >= members.length) return [];
   return [
-    refuse(
-      "ETCD-ENDPOINTS",
+    ETCD_ENDPOINTS(
       `${root}.etcd.endpoints`,
       `has ${endpoints.length === 1 ? "one name" : `${endpoints.length} names`} for ${members.length} members`,
-      "each member is asked by itself before and after one moves; endpoints given as names are kept, since a name follows its member",
-      "give a name of its own for each member, or their addresses: those are followed by the members' groups",
     ),
   ];
 });
 
-/** Without it the old VPC has to stay, since the control plane lives there. */
+const FINISH_CONTROL_PLANE = defineRule({
+  code: "FINISH-CONTROL-PLANE",
+  severity: "refuse",
+  rule: "the old VPC can be deleted only when it is empty",
+  repair: "set it to keep, or configure controlPlane.move",
+});
+
 const finishAfterMove: VpcRule = ({ finish, controlPlane }, root) => {
   if (finish === undefined || finish.oldNetwork === "keep" || controlPlane.move !== undefined) return [];
   return [
-    refuse(
-      "FINISH-CONTROL-PLANE",
+    FINISH_CONTROL_PLANE(
       `${root}.finish.oldNetwork`,
-      "is delete, while the control plane stays in the old VPC",
-      "the old VPC goes when nothing lives in it any more",
-      "set it to keep, or describe the control plane's move in controlPlane.move",
+      "is delete, but the control plane stays in the old VPC",
     ),
   ];
 };
 
 export const CONTROL_PLANE_RULES: readonly VpcRule[] = [
-  membersApart,
+  uniqueMembers,
   etcdGroups,
   oddNumber,
-  zonesThere,
-  namesFit,
-  namesApart,
-  zoneOfNames,
-  namesOfApi,
-  reachable,
+  zonesExist,
+  validNames,
+  uniqueNames,
+  hostedZone,
+  uniqueApiNames,
+  internalApi,
   onePort,
   healthPath,
-  oldGroupTold,
-  endpointsOfAll,
+  oldGroupSet,
+  endpointPerMember,
   finishAfterMove,
 ];

@@ -1,11 +1,12 @@
 /**
- * Everything that is wrong with a config of plan `vpc` whatever the cluster and the account are: all of it at once, before
- * anything is asked or made. Each finding names the setting by its path in the stack's config.
+ * Finds every problem in a config of plan `vpc` that does not depend on the cluster or the account, before anything is
+ * read or created. Each finding's subject is the setting's path in the stack's config.
  */
 
 import { eachSound } from "../support/each-sound.ts";
-import { refuse, warn, type Finding } from "../finding.ts";
-import { CONTROL_PLANE_RULES } from "./config-control-plane.ts";
+import { defineRule, type Finding } from "../finding.ts";
+import { SETTING_TWICE } from "../support/setting-twice.ts";
+import { CONTROL_PLANE_RULES, HEALTH_PATH } from "./config-control-plane.ts";
 import { NAME_RULES } from "./config-names.ts";
 import { POOL_RULES } from "./config-pools.ts";
 import { groupReferenceFindings, recordFindings } from "./network.ts";
@@ -18,7 +19,7 @@ const SIDES = ["old", "new"] as const;
 const regionOf = ({ aws, peering }: VpcSettings, side: (typeof SIDES)[number]): string =>
   side === "new" ? (peering.newRegion ?? aws.region) : aws.region;
 
-/** The shared security groups admit each other by reference, which another region does not know. */
+/** The shared security groups allow each other by reference, which does not work across regions. */
 const oneRegion: VpcRule = (settings, root) => {
   const { securityGroup } = settings.workers;
   const region = regionOf(settings, "old");
@@ -31,9 +32,16 @@ const oneRegion: VpcRule = (settings, root) => {
     `${root}.peering.newRegion`,
   ).map((finding) => ({
     ...finding,
-    repair: `make the new VPC in ${region} and leave newRegion out: this plan's security groups always admit each other`,
+    repair: `create the new VPC in ${region} and remove newRegion, because this plan's security groups always reference each other`,
   }));
 };
+
+const ZONE_REGION = defineRule({
+  code: "ZONE-REGION",
+  severity: "refuse",
+  rule: "a VPC's subnets must be in zones of its region",
+  repair: "see aws ec2 describe-availability-zones",
+});
 
 const zonesOfRegion: VpcRule = (settings, root) =>
   SIDES.flatMap((side) => {
@@ -41,30 +49,31 @@ const zonesOfRegion: VpcRule = (settings, root) =>
     return Object.keys(settings[side].zones)
       .filter((zone) => !zone.startsWith(region))
       .map((zone) =>
-        refuse(
-          "ZONE-REGION",
-          `${root}.${side}.zones.${zone}`,
-          `${zone} is no zone of ${region}`,
-          "a VPC is in one region, its subnets in that region's zones",
-          `see aws ec2 describe-availability-zones --region ${region}`,
-        ),
+        ZONE_REGION(`${root}.${side}.zones.${zone}`, `${zone} is not a zone of ${region}`, {
+          repair: `${ZONE_REGION.repair} --region ${region}`,
+        }),
       );
   });
+
+const ZONE_LEFT = defineRule({
+  code: "ZONE-LEFT",
+  severity: "warn",
+  rule: "an EBS volume is bound to its zone, so a pod with a volume in a dropped zone cannot be scheduled (the gate of 'network' checks this)",
+  repair: "give the new VPC a subnet in that zone, unless the zone has no volumes",
+});
 
 const zonesKept: VpcRule = (settings, root) =>
   Object.keys(settings.old.zones)
     .filter((zone) => settings.new.zones[zone] === undefined)
-    .map((zone) =>
-      warn(
-        "ZONE-LEFT",
-        `${root}.new.zones`,
-        `${zone} of the old VPC is not among them`,
-        "an EBS volume is bound to its zone: pods with one in a zone that is left find no place (gate of 'network')",
-        "give the new VPC a subnet there, unless no volume is in that zone",
-      ),
-    );
+    .map((zone) => ZONE_LEFT(`${root}.new.zones`, `lacks the old VPC's zone ${zone}`));
 
-/** A NAT gateway is in a public subnet, and so is an internet-facing load balancer, in every zone where it has targets. */
+const SUBNET_MISSING = defineRule({
+  code: "SUBNET-MISSING",
+  severity: "refuse",
+  rule: "an internet-facing load balancer (Elastic Load Balancing user guide) and NAT gateways (VPC user guide) need a public subnet in each zone",
+  repair: "set the public subnet's CIDR, or change the setting that needs it",
+});
+
 const publicSubnets: VpcRule = (settings, root) =>
   SIDES.flatMap((side) => {
     const reasons = [
@@ -75,71 +84,61 @@ const publicSubnets: VpcRule = (settings, root) =>
     return Object.entries(settings[side].zones)
       .filter(([, subnets]) => subnets.public === undefined)
       .map(([zone]) =>
-        refuse(
-          "SUBNET-MISSING",
-          `${root}.${side}.zones.${zone}.public`,
-          `is not given, while ${reasons.join(" and ")}`,
-          "an internet-facing load balancer needs a public subnet in each zone (Elastic Load Balancing user guide), a NAT gateway is in one (VPC user guide)",
-          "give its range, or change the other setting",
-        ),
+        SUBNET_MISSING(`${root}.${side}.zones.${zone}.public`, `is not set, but ${reasons.join(" and ")}`),
       );
   });
 
 /** Default of `--service-node-port-range` (kube-apiserver). */
 const NODE_PORTS = { first: 30_000, last: 32_767 };
 
+const NODEPORT_RANGE = defineRule({
+  code: "NODEPORT-RANGE",
+  severity: "warn",
+  rule: `a NodePort must be within the API server's --service-node-port-range, by default ${NODE_PORTS.first} to ${NODE_PORTS.last}`,
+  repair: "compare it with kubectl get service; ignore this if the API server uses another range",
+});
+
 const nodePort: VpcRule = ({ ingress }, root) => {
   if (ingress.nodePort >= NODE_PORTS.first && ingress.nodePort <= NODE_PORTS.last) return [];
   return [
-    warn(
-      "NODEPORT-RANGE",
+    NODEPORT_RANGE(
       `${root}.ingress.nodePort`,
       `${ingress.nodePort} is outside ${NODE_PORTS.first} to ${NODE_PORTS.last}`,
-      "NodePorts are in the API server's --service-node-port-range, by default this one",
-      "compare it with kubectl get service; nothing, if the API server has another range",
     ),
   ];
 };
 
+const HEALTH_PORT = defineRule({
+  code: "HEALTH-PORT",
+  severity: "warn",
+  rule: "a healthCheckNodePort responds only with externalTrafficPolicy Local; when 'traffic-open' switches to Cluster, every target would become unhealthy at once",
+  repair:
+    "remove the port, so that the NodePort itself is checked; keep it only if it responds under both policies",
+});
+
 const healthPort: VpcRule = ({ ingress }, root) => {
   const { port } = ingress.healthCheck;
   if (port === undefined || port === ingress.nodePort) return [];
-  return [
-    warn(
-      "HEALTH-PORT",
-      `${root}.ingress.healthCheck.port`,
-      `${port} is not the NodePort ${ingress.nodePort}`,
-      "a healthCheckNodePort answers with externalTrafficPolicy Local only: with Cluster, as from 'traffic-open' on, every target would become unhealthy at once",
-      "leave it out, so that the NodePort itself is checked; keep it only if that port answers with both policies",
-    ),
-  ];
+  return [HEALTH_PORT(`${root}.ingress.healthCheck.port`, `${port} is not the NodePort ${ingress.nodePort}`)];
 };
 
 const healthPath: VpcRule = ({ ingress }, root) => {
   const { protocol, path } = ingress.healthCheck;
   if (protocol !== "TCP" || path === undefined) return [];
-  return [
-    refuse(
-      "HEALTH-PATH",
-      `${root}.ingress.healthCheck.path`,
-      `'${path}' is given for a check over TCP`,
-      "only HTTP checks have a path (Elastic Load Balancing API, CreateTargetGroup)",
-      "leave it out, or set protocol to HTTP",
-    ),
-  ];
+  return [HEALTH_PATH(`${root}.ingress.healthCheck.path`, `'${path}' is set for a TCP health check`)];
 };
 
-const controlPlaneTold: VpcRule = ({ controlPlane }, root) => {
+const CONTROL_PLANE_UNTOLD = defineRule({
+  code: "CONTROL-PLANE-UNTOLD",
+  severity: "warn",
+  rule: "the API server calls kubelets and webhooks on the new workers, whose security group blocks it by default",
+  repair:
+    "set the control plane's security group ID or its CIDRs; ignore this if you allow them manually after 'shared'",
+});
+
+const controlPlaneAllowed: VpcRule = ({ controlPlane }, root) => {
   if (controlPlane.securityGroup !== undefined || controlPlane.cidrs.length > 0) return [];
-  return [
-    warn(
-      "CONTROL-PLANE-UNTOLD",
-      `${root}.controlPlane`,
-      "names neither a security group nor ranges",
-      "the API server calls kubelets and webhooks on the new workers, whose security group admits nobody by itself",
-      "give the id of the control plane's security group, or its ranges; nothing, if you admit them by hand after 'shared'",
-    ),
-  ];
+  return [CONTROL_PLANE_UNTOLD(`${root}.controlPlane`, "has neither a security group nor CIDRs")];
 };
 
 const records: VpcRule = ({ dns }, root) =>
@@ -147,14 +146,14 @@ const records: VpcRule = ({ dns }, root) =>
     recordFindings(dns.zone, [{ name, type: "CNAME" }], `${root}.dns.names[${index}]`),
   );
 
-/** Of two resources with one name the engine takes neither. */
-const once =
-  (path: string, of: (settings: VpcSettings) => readonly string[], what: string): VpcRule =>
+/** A duplicate would declare two resources with the same name, which the engine rejects. */
+const noDuplicates =
+  (path: string, of: (settings: VpcSettings) => readonly string[]): VpcRule =>
   (settings, root) =>
     of(settings).flatMap((one, index, all): Finding[] => {
       if (all.indexOf(one) === index) return [];
       const subject = `${root}.${path}[${index}]`;
-      return [refuse("SETTING-TWICE", subject, `'${one}' is there twice`, what, "take one out")];
+      return [SETTING_TWICE(subject, `'${one}' is listed twice`)];
     });
 
 const RULES: readonly VpcRule[] = [
@@ -169,14 +168,14 @@ const RULES: readonly VpcRule[] = [
   nodePort,
   healthPort,
   healthPath,
-  controlPlaneTold,
+  controlPlaneAllowed,
   records,
-  once("controlPlane.cidrs", ({ controlPlane }) => controlPlane.cidrs, "one rule for each range"),
-  once("dns.names", ({ dns }) => dns.names, "one record for each name"),
-  once("workers.managedPolicies", ({ workers }) => workers.managedPolicies, "a role has each policy once"),
+  noDuplicates("controlPlane.cidrs", ({ controlPlane }) => controlPlane.cidrs),
+  noDuplicates("dns.names", ({ dns }) => dns.names),
+  noDuplicates("workers.managedPolicies", ({ workers }) => workers.managedPolicies),
 ];
 
-/** The rules of one config, each to be judged by itself: {@link vpcConfigFindings} is all of them. */
+/** The rules as separate functions, so that each can run individually. {@link vpcConfigFindings} runs them all. */
 export const vpcConfigRules = (
   root: string = CONFIG_ROOT,
 ): ((settings: VpcSettings) => readonly Finding[])[] =>

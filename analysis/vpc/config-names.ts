@@ -1,17 +1,24 @@
-/** Every name that plan `vpc` gives in AWS, with the suffix on, held against AWS's limits and against each other. */
+/** Checks every AWS name of plan `vpc`, including its suffix, against AWS's limits and for duplicates. */
 
-import { refuse, type Finding } from "../finding.ts";
+import { defineRule, type Finding } from "../finding.ts";
 import { fleetsOf, plannedGroups, suffixOf, type PlannedGroup } from "./groups.ts";
-import { duplicateNameFindings, nameFindings, suffixed, type NameKind } from "./names.ts";
+import {
+  duplicateNameFindings,
+  NAME_TWICE,
+  nameFindings,
+  suffixed,
+  uniqueNameRule,
+  type NameKind,
+} from "./names.ts";
 import type { VpcRule, VpcSettings } from "./settings.ts";
 
-/** Where a name is in the config, and whether it is given a second time in the new place, with the suffix. */
+/** Each name's config path, and whether the new VPC gets a copy with the suffix. */
 const NAMES: readonly (readonly [NameKind, path: string, of: (s: VpcSettings) => string, twice: boolean])[] =
   [
     ["securityGroup", "workers.securityGroup", ({ workers }) => workers.securityGroup, true],
     ["loadBalancer", "ingress.loadBalancer", ({ ingress }) => ingress.loadBalancer, true],
     ["targetGroup", "ingress.targetGroup", ({ ingress }) => ingress.targetGroup, true],
-    // These belong to no VPC: there is one of each, and it has no suffix.
+    // These are not duplicated per VPC, so they have no suffix.
     ["role", "workers.role", ({ workers }) => workers.role, false],
     ["instanceProfile", "workers.instanceProfile", ({ workers }) => workers.instanceProfile, false],
     ["tagValue", "old.name", (settings) => settings.old.name, false],
@@ -30,7 +37,7 @@ const policyNames: VpcRule = ({ workers }, root) =>
     nameFindings("rolePolicy", name, `${root}.workers.inlinePolicies.${name}`),
   );
 
-/** One finding for each rule, with the longest name that breaks it: a pattern makes dozens of names. */
+/** A pattern yields dozens of names, so each rule is reported once, for the longest name that breaks it. */
 const groupNames: VpcRule = (settings, root) => {
   const path = `${root}.workers.groupName`;
   const groups = (["old", "migration"] as const)
@@ -45,73 +52,76 @@ const groupNames: VpcRule = (settings, root) => {
     );
     return [...byRule.values()].flatMap(([longest, ...others]): Finding[] => {
       if (longest === undefined) return [];
-      const count = `(one of ${others.length + 1} of ${groups.length} groups)`;
+      const count = `(affects ${others.length + 1} of ${groups.length} groups)`;
       return [
         {
           ...longest,
           message: others.length === 0 ? longest.message : `${longest.message} ${count}`,
-          repair: "change the pattern, or what goes into it: clusterTag, the pools' names, the suffix",
+          repair: "change the pattern or its inputs: clusterTag, the pool names or the suffix",
         },
       ];
     });
   });
 };
 
-/** Two groups of one name: first by what the pattern leaves out, then by chance. */
-const groupsApart: VpcRule = (settings, root) => {
+/** Finds groups that share a name, either because the pattern lacks a placeholder or by coincidence. */
+const uniqueGroupNames: VpcRule = (settings, root) => {
   const path = `${root}.workers.groupName`;
-  // The final groups have the names of the old ones, in the same zones or in others.
-  const plain = fleetsOf(settings).filter((fleet) => fleet !== "migration");
-  const places = [plain, ["migration"] as const].map((fleets) =>
+  // The final groups reuse the old groups' names, but their zones may differ.
+  const unsuffixed = fleetsOf(settings).filter((fleet) => fleet !== "migration");
+  const bySuffix = [unsuffixed, ["migration"] as const].map((fleets) =>
     uniquePools(fleets.flatMap((fleet) => plannedGroups(settings, fleet))),
   );
-  const groups = places.flat();
+  const groups = bySuffix.flat();
   const pattern = settings.workers.groupName;
   const lacking = (["pool", "zone", "purchase"] as const).filter(
     (part) => new Set(groups.map((group) => group[part])).size > 1 && !pattern.includes(`{${part}}`),
   );
-  const twice = places.flatMap((all) => {
+  const twice = bySuffix.flatMap((all) => {
     const names = all.map(({ name }) => name);
     return names.filter((name, index) => names.indexOf(name) < index);
   });
   if (lacking.length > 0 && twice.length > 0) {
     return [
-      refuse(
-        "NAME-TWICE",
-        path,
-        `'${pattern}' gives one name to several groups, such as '${twice[0] ?? ""}'`,
-        "an Auto Scaling group's name is unique in the region (Auto Scaling API, CreateAutoScalingGroup)",
-        `put ${lacking.map((part) => `{${part}}`).join(" and ")} into the pattern`,
-      ),
+      NAME_TWICE(path, `'${pattern}' gives several groups the same name, such as '${twice[0] ?? ""}'`, {
+        rule: uniqueNameRule("autoScalingGroup"),
+        repair: `put ${lacking.map((part) => `{${part}}`).join(" and ")} into the pattern`,
+      }),
     ];
   }
-  // Without a suffix every name is there twice, which is told by itself.
+  // An empty suffix duplicates every name, which SUFFIX-EMPTY reports.
   return duplicateNameFindings(
     "autoScalingGroup",
-    (settings.suffix === "" ? (places[0] ?? []) : groups).map(({ name, pool, zone, purchase }) => ({
+    (settings.suffix === "" ? (bySuffix[0] ?? []) : groups).map(({ name, pool, zone, purchase }) => ({
       name,
       subject: `${path} (pool ${pool}, ${zone}, ${purchase})`,
     })),
   );
 };
 
-/** Pools of one name are refused by themselves. */
+/** POOL-TWICE reports pools that share a name. */
 function uniquePools(groups: readonly PlannedGroup[]): PlannedGroup[] {
   return [...new Map(groups.map((group) => [JSON.stringify(group), group])).values()];
 }
 
-const suffixGiven: VpcRule = ({ suffix }, root) => {
+const SUFFIX_EMPTY = defineRule({
+  code: "SUFFIX-EMPTY",
+  severity: "refuse",
+  rule: "old and new groups, load balancers and target groups exist at the same time, so their names must differ",
+  repair: "set a suffix such as -migration",
+});
+
+const suffixSet: VpcRule = ({ suffix }, root) => {
   if (suffix !== "") return [];
-  return [
-    refuse(
-      "SUFFIX-EMPTY",
-      `${root}.suffix`,
-      "is empty, as the old place's is",
-      "what stands beside something of the same name needs another: names of groups, load balancers and target groups cannot be used twice",
-      "write it as -migration",
-    ),
-  ];
+  return [SUFFIX_EMPTY(`${root}.suffix`, "is empty, so old and new resources would have the same names")];
 };
+
+const SUFFIX_TAKEN = defineRule({
+  code: "SUFFIX-TAKEN",
+  severity: "refuse",
+  rule: "users and commands distinguish new resources from old ones by the suffix",
+  repair: "choose a suffix that no earlier move has used",
+});
 
 const suffixFree: VpcRule = (settings, root) => {
   const { suffix, workers, ingress } = settings;
@@ -124,39 +134,33 @@ const suffixFree: VpcRule = (settings, root) => {
   ];
   const taken = named.filter(([, name]) => name.toLowerCase().endsWith(suffix.toLowerCase()));
   if (taken.length === 0) return [];
+  const examples = taken.slice(0, 5).map(([what, name]) => `${what} ${name}`);
   return [
-    refuse(
-      "SUFFIX-TAKEN",
+    SUFFIX_TAKEN(
       `${root}.suffix`,
-      `'${suffix}' ends names of the old place already: ${taken
-        .slice(0, 5)
-        .map(([what, name]) => `${what} ${name}`)
-        .join(", ")}`,
-      "by the suffix people and commands tell what is new from what is old",
-      "choose another suffix: those names come from an earlier move",
+      `names in the old VPC already end with '${suffix}': ${examples.join(", ")}`,
     ),
   ];
 };
 
-const vpcsApart: VpcRule = (settings, root) => {
+const VPC_SAME = defineRule({
+  code: "VPC-SAME",
+  severity: "refuse",
+  rule: "commands find both VPCs by their Name tag",
+  repair: "give the new VPC a different name",
+});
+
+const uniqueVpcNames: VpcRule = (settings, root) => {
   if (settings.old.name !== settings.new.name) return [];
-  return [
-    refuse(
-      "VPC-SAME",
-      `${root}.new.name`,
-      `'${settings.new.name}' is the old VPC's name as well`,
-      "commands find both VPCs by their tag Name",
-      "give the new VPC a name of its own",
-    ),
-  ];
+  return [VPC_SAME(`${root}.new.name`, `'${settings.new.name}' is also the old VPC's name`)];
 };
 
 export const NAME_RULES: readonly VpcRule[] = [
   ...nameRules,
   policyNames,
   groupNames,
-  groupsApart,
-  suffixGiven,
+  uniqueGroupNames,
+  suffixSet,
   suffixFree,
-  vpcsApart,
+  uniqueVpcNames,
 ];

@@ -1,15 +1,18 @@
-/** The script that a machine of the control plane runs when it starts: with etcd it attaches the member's volume and joins with its data. */
-import { refuse, type Finding } from "../finding.ts";
+/**
+ * The user data of control-plane machines. A machine that runs etcd attaches the member's volume and joins with its
+ * data.
+ */
+import { defineRule, type Finding } from "../finding.ts";
 import { KUBELET_RULE, refusedLabels } from "./kubelet-labels.ts";
-import { USER_DATA_LIMIT } from "./user-data.ts";
+import { USER_DATA_LENGTH, USER_DATA_LIMIT } from "./user-data.ts";
 
-/** What of a member is on a machine. */
+/** The parts of a member that run on one machine. */
 export type Runs = "all" | "api-server" | "etcd";
 
 export interface MemberUserData {
   readonly runs: Runs;
   readonly cluster: string;
-  /** Its name in etcd, which its data knows. */
+  /** The member's name in etcd, as stored in its data. */
   readonly member: string;
   readonly volume: string;
 }
@@ -18,12 +21,12 @@ const HEAD = `#!/bin/bash
 set -o errexit -o nounset -o pipefail
 # Member {member} of the control plane
 `;
-/** The label of its role comes later, from whoever waits for the machine: no kubelet may give it itself. */
+/** A kubelet may not set the role label, so the command that waits for the machine sets it later. */
 const KUBELET = ` \\
   --kubelet-extra-args '--register-with-taints=node-role.kubernetes.io/control-plane=:NoSchedule'
 `;
 
-/** Each calls the script that the image brings along, as images that are built for a cluster do. */
+/** Each template calls a script in the image, as is usual for images built for a cluster. */
 const DEFAULTS: Readonly<Record<Runs, string>> = {
   all: `${HEAD}/etc/kubernetes/control-plane.sh '{cluster}' --member='{member}' --etcd-volume='{volume}'${KUBELET}`,
   "api-server": `${HEAD}/etc/kubernetes/api-server.sh '{cluster}' --member='{member}'${KUBELET}`,
@@ -31,8 +34,8 @@ const DEFAULTS: Readonly<Record<Runs, string>> = {
 };
 
 /**
- * Fills in {cluster}, {member} and {volume}. What a shell would expand, \${member}, is left to the shell.
- * @param template null: the default one of what runs there
+ * Fills in {cluster}, {member} and {volume}. Shell expansions such as \${member} are left alone.
+ * @param template null selects the default for `parts.runs`
  */
 export const renderMemberUserData = (template: string | null, parts: MemberUserData): string =>
   (template ?? DEFAULTS[parts.runs]).replaceAll(
@@ -40,9 +43,16 @@ export const renderMemberUserData = (template: string | null, parts: MemberUserD
     (_, name: keyof MemberUserData) => parts[name],
   );
 
+const USER_DATA_LABEL = defineRule({
+  code: "USER-DATA-LABEL",
+  severity: "refuse",
+  rule: KUBELET_RULE,
+  repair: "remove the label; the control-plane role label is set after the machine has joined",
+});
+
 /**
- * A machine that is not told its volume starts a member without data, which etcd does not know; one that is told another's
- * waits for it for ever, or takes it away from etcd.
+ * Without its volume, a machine starts an empty member that etcd does not know. With another machine's volume, it
+ * either waits forever or takes the volume away from etcd.
  * @param subject  the setting that names the template
  */
 export function memberUserDataFindings(
@@ -55,27 +65,20 @@ export function memberUserDataFindings(
   return [
     ...(longest <= USER_DATA_LIMIT
       ? []
-      : [
-          refuse(
-            "USER-DATA-LENGTH",
-            subject,
-            `the user data of a member has up to ${longest} bytes`,
-            `at most ${USER_DATA_LIMIT} bytes before base64 (EC2 user guide)`,
-            "have the script fetch its longer part, such as from S3",
-          ),
-        ]),
+      : [USER_DATA_LENGTH(subject, `the user data of a member has up to ${longest} bytes`)]),
     ...[...new Set(texts.flatMap(({ text }) => refusedLabels(text)))].map((label) =>
-      refuse(
-        "USER-DATA-LABEL",
-        subject,
-        `has a kubelet give its node the label ${label}`,
-        KUBELET_RULE,
-        "leave it out: the label of a control plane's role is set once the machine has joined",
-      ),
+      USER_DATA_LABEL(subject, `makes the kubelet set the label ${label}`),
     ),
     ...volumeFindings(texts, subject),
   ];
 }
+
+const USER_DATA_VOLUME = defineRule({
+  code: "USER-DATA-VOLUME",
+  severity: "refuse",
+  rule: "only the machine that runs etcd attaches the member's volume at boot: without it etcd starts as an empty, unknown member, and two machines must never share a volume",
+  repair: "put {volume} into the template's command that attaches the volume",
+});
 
 function volumeFindings(
   texts: readonly (MemberUserData & { readonly text: string })[],
@@ -88,19 +91,11 @@ function volumeFindings(
   const names = [wrong, ...others].map(({ member }) => member).join(", ");
   return [
     wrong.runs === "api-server"
-      ? refuse(
-          "USER-DATA-VOLUME",
+      ? USER_DATA_VOLUME(
           subject,
-          `names the volume of ${names}, which etcd's machine has`,
-          "two machines must never have one volume, and etcd has a machine of its own here (`etcdGroup`)",
-          "take {volume} out of this template: the one for etcd's machines is `etcd.userData`",
+          `names the volume of ${names}, which belongs to the separate etcd machine (\`etcdGroup\`)`,
+          { repair: "remove {volume} from this template; the etcd machines use `etcd.userData`" },
         )
-      : refuse(
-          "USER-DATA-VOLUME",
-          subject,
-          `does not name the volume of ${names}`,
-          "a machine attaches the volume with its member's data when it starts: without it etcd starts empty, as a member that nobody knows",
-          "put {volume} into the template, where it attaches the volume",
-        ),
+      : USER_DATA_VOLUME(subject, `does not name the volume of ${names}`),
   ];
 }

@@ -1,27 +1,28 @@
-/** What names can lead to: a load balancer, by CNAME records on its name, or machines, by A records with their addresses. */
+/** A DNS name points either to a load balancer (a CNAME record) or to machines (A records). */
 import { z } from "zod";
 import type { AwsFacts, DnsAnswer, RecordFacts } from "../aws.ts";
+import { plainName } from "../support/hosts.ts";
 
 export const DnsTarget = z.union([
   z.strictObject({
-    /** Its name in AWS. */
+    /** The load balancer's name in AWS. */
     balancer: z.string(),
   }),
   z.strictObject({ addresses: z.array(z.string()).min(1) }),
   z.strictObject({
-    /** Auto Scaling group, whose machines have other addresses whenever they are made anew. */
+    /** An Auto Scaling group. Its addresses change whenever its machines are replaced. */
     group: z.string(),
   }),
 ]);
 export type DnsTarget = z.output<typeof DnsTarget>;
 
-/** A target as records and answers show it. */
+/** A target as it appears in records and DNS answers. */
 export interface Lead {
   readonly type: "CNAME" | "A";
   readonly values: readonly string[];
 }
 
-/** Null: there is no such load balancer, or no machine of the group runs. */
+/** Null if the load balancer does not exist or the group has no running machine. */
 export function leadOf(
   target: DnsTarget,
   { loadBalancers, instances }: Pick<AwsFacts, "loadBalancers" | "instances">,
@@ -37,43 +38,36 @@ export function leadOf(
   return found === undefined ? null : { type: "CNAME", values: [plainName(found.dnsName)] };
 }
 
-/** For people: as they have it in the config. */
+/** The target as written in the config, for messages. */
 export function targetText(target: DnsTarget): string {
   if ("addresses" in target) return target.addresses.join(", ");
   return "group" in target ? target.group : target.balancer;
 }
 
-/** What is missing where {@link leadOf} finds nothing. */
+/** Describes the missing target if {@link leadOf} returns null. */
 export const missingText = (target: DnsTarget): string =>
   `${"group" in target ? "a running machine of Auto Scaling group" : "load balancer"} ${targetText(target)}`;
 
-/** Types that lead a client somewhere; a TXT record beside them does not. */
-const LEADING: ReadonlySet<string> = new Set(["A", "AAAA", "CNAME"]);
+/** The record types that direct clients to a host, unlike TXT for example. */
+const ADDRESS_TYPES: ReadonlySet<string> = new Set(["A", "AAAA", "CNAME"]);
 
 /** The records of a zone that say where a name points. */
 export const recordsOf = (records: readonly RecordFacts[], zoneId: string, name: string): RecordFacts[] =>
   records.filter(
-    (one) => one.zoneId === zoneId && plainName(one.name) === plainName(name) && LEADING.has(one.type),
+    (one) => one.zoneId === zoneId && plainName(one.name) === plainName(name) && ADDRESS_TYPES.has(one.type),
   );
 
-/** One old address beside the new ones leads some clients astray, and a missing one is a machine that nobody uses. */
-export const recordLeadsTo = ({ type, values }: RecordFacts, lead: Lead): boolean =>
-  type === lead.type &&
-  values.every((value) => lead.values.includes(plainName(value))) &&
-  (type === "CNAME" || lead.values.every((value) => values.includes(value)));
+/** Addresses must match exactly: a leftover address misdirects some clients, and a missing one leaves a machine unused. */
+export const recordLeadsTo = ({ type, values }: RecordFacts, expected: Lead): boolean =>
+  type === expected.type &&
+  values.every((value) => expected.values.includes(plainName(value))) &&
+  (type === "CNAME" || expected.values.every((value) => values.includes(value)));
 
-/** A load balancer's addresses change, so an answer is known by its name; machines are known by their addresses. */
-export function answerLeadsTo({ chain, error }: DnsAnswer, lead: Lead): boolean {
+/** Matches a load balancer by name, because its addresses change, and machines by address. */
+export function answerLeadsTo({ chain, error }: DnsAnswer, expected: Lead): boolean {
   if (error !== null) return false;
-  const values = chain.filter(({ type }) => type === lead.type).map(({ value }) => plainName(value));
-  return lead.type === "CNAME"
-    ? values.some((value) => lead.values.includes(value))
-    : values.length > 0 && values.every((value) => lead.values.includes(value));
+  const values = chain.filter(({ type }) => type === expected.type).map(({ value }) => plainName(value));
+  return expected.type === "CNAME"
+    ? values.some((value) => expected.values.includes(value))
+    : values.length > 0 && values.every((value) => expected.values.includes(value));
 }
-
-/** Lower case, no final dot; \052 is how Route 53 writes the asterisk. */
-export const plainName = (name: string): string =>
-  name
-    .toLowerCase()
-    .replace(/\.$/, "")
-    .replace(/^\\052\./, "*.");

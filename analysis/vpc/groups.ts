@@ -1,27 +1,27 @@
-/** Which Auto Scaling groups the worker pools of a place are made of: one for each pool, zone and purchase option. */
+/** The workers' Auto Scaling groups: one for each pool, zone and purchase option. */
 
 import { suffixed } from "./names.ts";
 
 export type PlaceName = "old" | "new";
 
 /**
- * Workers come up to three times: those that were there, those that take over beside them, and those that take over from these in the
- * same VPC, so that nothing keeps the suffix.
+ * There are up to three fleets: the old workers, their suffixed replacements in the new VPC, and the final workers,
+ * which replace those in the same VPC so that no name keeps the suffix.
  */
 export const FLEETS = ["old", "migration", "final"] as const;
 export type Fleet = (typeof FLEETS)[number];
 
 export const placeOf = (fleet: Fleet): PlaceName => (fleet === "old" ? "old" : "new");
 
-/** Those that a config asks for. */
+/** The fleets that a config uses. */
 export const fleetsOf = ({ finish }: { readonly finish?: unknown }): readonly Fleet[] =>
   FLEETS.filter((fleet) => fleet !== "final" || finish !== undefined);
 
-/** Names of the final workers are those of the old ones, which are gone by then. */
+/** The final workers reuse the names of the old ones, which are deleted by then. */
 export const suffixOf = (fleet: Fleet, { suffix }: { readonly suffix: string }): string =>
   fleet === "migration" ? suffix : "";
 
-/** How AWS sells an instance. */
+/** The EC2 purchase option. */
 export type Purchase = "on-demand" | "spot";
 
 export interface GroupParts {
@@ -36,11 +36,11 @@ export interface PlannedGroup {
   readonly pool: string;
   readonly zone: string;
   readonly purchase: Purchase;
-  /** In AWS, of the group and of its launch template. */
+  /** Name of the Auto Scaling group and its launch template. */
   readonly name: string;
 }
 
-/** What of a config says which groups there are; `VpcConfig` fits. */
+/** The part of `VpcConfig` that determines the groups. */
 export interface GroupSettings {
   readonly clusterTag: string;
   readonly suffix: string;
@@ -48,14 +48,14 @@ export interface GroupSettings {
   readonly pools: readonly {
     readonly name: string;
     readonly purchase: readonly Purchase[];
-    /** Undefined: every zone of the place. */
+    /** Defaults to every zone of the VPC. */
     readonly zones?: readonly string[] | undefined;
   }[];
   readonly old: { readonly zones: Readonly<Record<string, unknown>> };
   readonly new: { readonly zones: Readonly<Record<string, unknown>> };
 }
 
-/** `{cluster}-{pool}-{zone}-{purchase}` filled in, and the suffix after it. A placeholder it does not know stays. */
+/** Fills in a pattern such as `{cluster}-{pool}-{zone}-{purchase}` and appends the suffix. Unknown placeholders stay. */
 export function groupName(pattern: string, parts: GroupParts, suffix: string): string {
   const values: Readonly<Record<string, string>> = { ...parts };
   const filled = pattern.replaceAll(/\{(\w+)\}/g, (whole, name: string) =>
@@ -65,8 +65,8 @@ export function groupName(pattern: string, parts: GroupParts, suffix: string): s
 }
 
 /**
- * The groups of a fleet in a stable order: pools as the config has them, zones by name, purchase options as written. A
- * zone that a pool names and the place lacks has no group: `vpcConfigFindings` refuses it.
+ * A fleet's groups in a stable order: pools and purchase options in config order, zones by name. A zone that the VPC
+ * lacks gets no group; `vpcConfigFindings` refuses it.
  */
 export function plannedGroups(settings: GroupSettings, fleet: Fleet): PlannedGroup[] {
   const available = Object.keys(settings[placeOf(fleet)].zones).sort();

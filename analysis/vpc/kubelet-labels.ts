@@ -1,6 +1,6 @@
-/** Which labels a kubelet may give its own node. */
+/** The labels that a kubelet may set on its own node. */
 
-/** Besides these names, kubelets set labels of these domains (k8s.io/kubelet/pkg/apis/well_known_labels.go). */
+/** Kubelets may set these labels and any label in `KUBELET_DOMAINS` (k8s.io/kubelet/pkg/apis/well_known_labels.go). */
 const KUBELET_LABELS: ReadonlySet<string> = new Set([
   "kubernetes.io/hostname",
   "kubernetes.io/os",
@@ -21,14 +21,14 @@ const isIn = (domain: string, all: readonly string[]): boolean =>
   all.some((one) => domain === one || domain.endsWith(`.${one}`));
 
 export const KUBELET_RULE =
-  "a kubelet refuses to start with a label of kubernetes.io or k8s.io in --node-labels that is not one of its own (cmd/kubelet/app/options)";
+  "a kubelet refuses to start if --node-labels has a kubernetes.io or k8s.io label outside its allowed set (cmd/kubelet/app/options)";
 
 export function isRefusedByKubelet(key: string): boolean {
   const domain = key.includes("/") ? key.slice(0, key.indexOf("/")) : "";
   return !KUBELET_LABELS.has(key) && isIn(domain, GUARDED_DOMAINS) && !isIn(domain, KUBELET_DOMAINS);
 }
 
-/** Those that a script hands to a kubelet, `--node-labels=a=b,c=d`, which would not start with them. */
+/** The labels in a script's `--node-labels=a=b,c=d` that would stop the kubelet from starting. */
 export const refusedLabels = (script: string): string[] =>
   [...script.matchAll(/--node-labels[= ]["']?([^\s"'\\]+)/g)]
     .flatMap(([, labels = ""]) => labels.split(","))

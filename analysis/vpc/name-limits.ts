@@ -1,4 +1,4 @@
-/** What AWS takes as a name, kind by kind: one limit for all is wrong (a role has 64 characters, its instance profile 128). */
+/** AWS's naming limits. They differ by kind: a role name may have 64 characters, and its instance profile's name 128. */
 
 export type NameKind =
   | "autoScalingGroup"
@@ -14,23 +14,23 @@ export type NameKind =
   | "targetGroup";
 
 export interface NameLimit {
-  /** For people, e.g. `load balancer`. */
+  /** The kind in messages, such as `load balancer`. */
   readonly what: string;
   /** In characters. */
   readonly min: number;
   readonly max: number;
-  /** The longest `namePrefix` of the provider, which appends 26 characters (6 of them at 32); null: takes none. */
+  /** The longest `namePrefix`; null if there is none. The provider appends 26 characters, so a limit of 32 leaves 6. */
   readonly prefixMax: number | null;
-  /** One character that is allowed. */
+  /** Matches one allowed character. */
   readonly character: RegExp;
   readonly characters: string;
   readonly notAtStart: readonly string[];
   readonly notAtEnd: readonly string[];
-  /** Names that AWS gives itself. */
+  /** Names that AWS reserves. */
   readonly reserved?: readonly string[];
-  /** `Web` and `web` are one name. */
+  /** `Web` and `web` are the same name. */
   readonly ignoresCase: boolean;
-  /** Where a name is taken: by another of this kind there. */
+  /** The scope in which the name must be unique. */
   readonly uniqueIn: string;
   readonly source: string;
 }
@@ -56,7 +56,10 @@ const BALANCING = {
   uniqueIn: "the region",
 } as const;
 
-/** Prefixes: `name_prefix` in the documentation and validators of terraform-provider-aws, which @pulumi/aws bridges. */
+/**
+ * Prefix limits come from `name_prefix` in the docs and validators of terraform-provider-aws, which @pulumi/aws
+ * bridges.
+ */
 export const AWS_LIMITS: Readonly<Record<NameKind, NameLimit>> = {
   loadBalancer: {
     ...BALANCING,
@@ -92,7 +95,7 @@ export const AWS_LIMITS: Readonly<Record<NameKind, NameLimit>> = {
   launchTemplate: {
     what: "launch template",
     min: 3,
-    // The API takes 128; the provider refuses what is longer than this before it asks.
+    // The API accepts 128 characters, but the provider rejects more than 125.
     max: 125,
     prefixMax: 99,
     character: /[A-Za-z0-9()./_-]/,
@@ -136,7 +139,7 @@ export const AWS_LIMITS: Readonly<Record<NameKind, NameLimit>> = {
     source: "EC2 API, CreateSecurityGroup",
   },
   tagValue: {
-    what: "tag's value",
+    what: "tag value",
     min: 0,
     max: 256,
     prefixMax: null,

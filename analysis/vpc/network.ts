@@ -1,48 +1,62 @@
-/** What AWS lets two VPCs have in common: group references, a peering and what needs it, targets, records. */
+/** AWS's rules for working across two VPCs: security-group references, peerings, targets and DNS records. */
 
-import { refuse, type Finding } from "../finding.ts";
+import { defineRule, type Finding } from "../finding.ts";
+import { plainName } from "../support/hosts.ts";
 import { contains, parseRange } from "./ranges.ts";
 
 export interface GroupReference {
   /** The group that gets the rule. */
   readonly group: string;
   readonly region: string;
-  /** The group that the rule admits. */
+  /** The group that the rule allows. */
   readonly source: { readonly group: string; readonly region: string };
 }
 
-/** A rule may name a group of a peered VPC in its own region only (VPC peering guide, "Reference peer security groups"). */
+const GROUP_REFERENCE_REGION = defineRule({
+  code: "GROUP-REFERENCE-REGION",
+  severity: "refuse",
+  rule: 'a rule can reference a security group of a peered VPC only in the same region (VPC peering guide, "Reference peer security groups")',
+  repair: "allow the other VPC's CIDRs instead of its security group",
+});
+
 export function groupReferenceFindings(reference: GroupReference, subject: string): Finding[] {
   const { group, region, source } = reference;
   if (region === source.region) return [];
   return [
-    {
-      code: "GROUP-REFERENCE-REGION",
-      severity: "refuse",
+    GROUP_REFERENCE_REGION(
       subject,
-      message: `security group ${group} in ${region} is to admit group ${source.group} of ${source.region}`,
-      rule: "a rule can name a group of a peered VPC in the same region only; in another one AWS does not find it (VPC peering guide)",
-      repair: "admit the other VPC's ranges in the place of its group",
-    },
+      `security group ${group} in ${region} would reference group ${source.group} in ${source.region}`,
+    ),
   ];
 }
 
 export interface PlannedPeering {
   readonly requester: { readonly account: string; readonly region: string };
   readonly accepter: { readonly account: string; readonly region: string };
-  /** The requester's resource accepts by itself. */
+  /** The requester's resource accepts the peering automatically. */
   readonly autoAccept: boolean;
-  /** What can only be made once it is active, and what of it is waited for: the request, or its acceptance. */
+  /** The resources that need an active peering, and the event that each one waits for. */
   readonly dependents: readonly {
     readonly name: string;
     readonly waitsFor: "requested" | "accepted" | "nothing";
   }[];
 }
 
-/**
- * A peering can accept itself only where both sides are the account's own, in one region; and rules with group
- * references, DNS options and routes need it accepted (EC2 API, AcceptVpcPeeringConnection).
- */
+export const PEERING_AUTO_ACCEPT = defineRule({
+  code: "PEERING-AUTO-ACCEPT",
+  severity: "refuse",
+  rule: "autoAccept works only within one account and one region, and the provider rejects it together with any peerRegion (terraform-provider-aws, aws_vpc_peering_connection)",
+  repair: "declare a VpcPeeringConnectionAccepter with the other side's provider",
+});
+
+export const PEERING_NOT_AWAITED = defineRule({
+  code: "PEERING-NOT-AWAITED",
+  severity: "refuse",
+  rule: "security-group references, DNS options and routes need an active peering",
+  repair: "depend on the accepter, and take the connection's ID from it",
+});
+
+/** Source: EC2 API, AcceptVpcPeeringConnection. */
 export function peeringFindings(
   { requester, accepter, autoAccept, dependents }: PlannedPeering,
   subject: string,
@@ -53,25 +67,16 @@ export function peeringFindings(
   ];
   return [
     ...(autoAccept && across.length > 0
-      ? [
-          refuse(
-            "PEERING-AUTO-ACCEPT",
-            subject,
-            `is to accept itself for ${across.join(" in ")}`,
-            "autoAccept works within one account and one region",
-            "accept it on the other side: a VpcPeeringConnectionAccepter with that side's provider",
-          ),
-        ]
+      ? [PEERING_AUTO_ACCEPT(subject, `sets autoAccept for a peer in ${across.join(" in ")}`)]
       : []),
     ...dependents
       .filter(({ waitsFor }) => waitsFor !== "accepted")
       .map(({ name, waitsFor }) =>
-        refuse(
-          "PEERING-NOT-AWAITED",
+        PEERING_NOT_AWAITED(
           name,
-          `waits for ${waitsFor === "nothing" ? "nothing of" : "the request of"} the peering, not for its acceptance`,
-          "group references, DNS options and routes need an active peering",
-          "depend on the accepter (and take the connection's id from it)",
+          waitsFor === "nothing"
+            ? "does not wait for the peering to be accepted"
+            : "waits for the peering request, not for its acceptance",
         ),
       ),
   ];
@@ -81,7 +86,7 @@ export interface PlannedTargets {
   readonly name: string;
   readonly vpc: string;
   readonly targetType: "instance" | "ip";
-  /** All ranges of that VPC. */
+  /** All CIDRs of that VPC. */
   readonly ranges: readonly string[];
 }
 
@@ -89,68 +94,83 @@ export type PlannedTarget =
   | { readonly instance: string; readonly vpc: string }
   | {
       readonly ip: string;
-      /** `all`: outside the VPC. Null: not given. */ readonly availabilityZone: string | null;
+      /** `all` for an address outside the VPC; null if it is not set. */
+      readonly availabilityZone: string | null;
     };
 
-/** Where targets by address may be besides the VPC (Elastic Load Balancing API, RegisterTargets). */
+/** The CIDRs allowed for IP targets outside the VPC (Elastic Load Balancing API, RegisterTargets). */
 const TARGET_RANGES = ["10.0.0.0/8", "100.64.0.0/10", "172.16.0.0/12", "192.168.0.0/16"];
 
-/** An instance can only be a target in its own VPC; an address of elsewhere only with the zone `all`. */
+const TARGET_KIND = defineRule({
+  code: "TARGET-KIND",
+  severity: "refuse",
+  rule: "a target must match its target group's target type",
+  repair: "register the kind of target that the group expects",
+});
+
+const TARGET_VPC = defineRule({
+  code: "TARGET-VPC",
+  severity: "refuse",
+  rule: "an instance can be a target only in its own VPC (Elastic Load Balancing API, InvalidTarget)",
+  repair: "create a target group and a load balancer in the other VPC, or use IP targets",
+});
+
 export function targetFindings(group: PlannedTargets, targets: readonly PlannedTarget[]): Finding[] {
   const subject = `target group ${group.name}`;
   return targets.flatMap((target): Finding[] => {
     if ("instance" in target) {
       if (group.targetType === "ip")
         return [
-          refuse(
-            "TARGET-KIND",
-            subject,
-            `is to get instance ${target.instance}, but has targets by address`,
-            "targets are of the group's own type",
-            "register its address",
-          ),
+          TARGET_KIND(subject, `has IP targets, but would get instance ${target.instance}`, {
+            repair: "register its address",
+          }),
         ];
       if (target.vpc === group.vpc) return [];
-      return [otherVpc(subject, `instance ${target.instance} of ${target.vpc}`, group.vpc)];
+      return [
+        TARGET_VPC(
+          subject,
+          `belongs to ${group.vpc}, but would get instance ${target.instance} of ${target.vpc}`,
+        ),
+      ];
     }
     if (group.targetType === "instance")
       return [
-        refuse(
-          "TARGET-KIND",
-          subject,
-          `is to get address ${target.ip}, but has instances as targets`,
-          "targets are of the group's own type",
-          "register the instance",
-        ),
+        TARGET_KIND(subject, `has instance targets, but would get address ${target.ip}`, {
+          repair: "register the instance",
+        }),
       ];
-    // One of IPv6 is of the VPC or of a peered one as well, but of no range that is told here.
+    // An IPv6 target must also be in the VPC or a peered one, but the IPv6 CIDRs are not known here.
     return target.ip.includes(":") ? [] : addressFindings(group, target.ip, target.availabilityZone, subject);
   });
 }
 
-/** Instances of an Auto Scaling group become targets one by one, so that the same holds for the group. */
+/** An Auto Scaling group registers its instances as targets, so it must be in the target group's VPC too. */
 export function attachedGroupFindings(
   targetGroup: Pick<PlannedTargets, "name" | "vpc">,
   group: { readonly name: string; readonly vpc: string },
 ): Finding[] {
   if (group.vpc === targetGroup.vpc) return [];
   return [
-    otherVpc(
+    TARGET_VPC(
       `target group ${targetGroup.name}`,
-      `Auto Scaling group ${group.name} of ${group.vpc}`,
-      targetGroup.vpc,
+      `belongs to ${targetGroup.vpc}, but would get Auto Scaling group ${group.name} of ${group.vpc}`,
     ),
   ];
 }
 
-const otherVpc = (subject: string, what: string, vpc: string): Finding =>
-  refuse(
-    "TARGET-VPC",
-    subject,
-    `belongs to ${vpc} and is to get ${what}`,
-    "an instance can be a target only in its own VPC (Elastic Load Balancing API, InvalidTarget)",
-    "make a target group and a load balancer in the other VPC, or use targets by address",
-  );
+const TARGET_ADDRESS = defineRule({
+  code: "TARGET-ADDRESS",
+  severity: "refuse",
+  rule: `IP targets must be in the VPC or in one of ${TARGET_RANGES.join(", ")} (Elastic Load Balancing API, RegisterTargets)`,
+  repair: "use an address in the VPC or in a peered VPC",
+});
+
+export const TARGET_ZONE = defineRule({
+  code: "TARGET-ZONE",
+  severity: "refuse",
+  rule: "an address outside the target group's VPC needs the availability zone 'all' (Elastic Load Balancing API, RegisterTargets)",
+  repair: "set availabilityZone to 'all'",
+});
 
 function addressFindings(group: PlannedTargets, ip: string, zone: string | null, subject: string): Finding[] {
   const address = parseRange(`${ip}/32`);
@@ -160,24 +180,12 @@ function addressFindings(group: PlannedTargets, ip: string, zone: string | null,
       return range !== null && address !== null && contains(range, address);
     });
   if (inside(group.ranges)) return [];
-  if (!inside(TARGET_RANGES))
-    return [
-      refuse(
-        "TARGET-ADDRESS",
-        subject,
-        `is to get ${ip}`,
-        `targets are in the VPC, or in one of ${TARGET_RANGES.join(", ")} (Elastic Load Balancing API, RegisterTargets)`,
-        "use an address of the VPC or of a peered one",
-      ),
-    ];
+  if (!inside(TARGET_RANGES)) return [TARGET_ADDRESS(subject, `would get ${ip}`)];
   if (zone === "all") return [];
   return [
-    refuse(
-      "TARGET-ZONE",
+    TARGET_ZONE(
       subject,
-      `belongs to ${group.vpc} and is to get ${ip}, which is outside, with zone ${zone ?? "not given"}`,
-      "an address outside the group's VPC needs the availability zone 'all' (Elastic Load Balancing API, RegisterTargets)",
-      "set availabilityZone to 'all'",
+      `belongs to ${group.vpc}, but would get the outside address ${ip} with zone ${zone ?? "not set"}`,
     ),
   ];
 }
@@ -188,51 +196,46 @@ export interface PlannedRecord {
   readonly type: string;
 }
 
-/**
- * A CNAME can be neither at the zone's own name, where SOA and NS records are, nor beside a record of another type
- * (RFC 1034, 3.6.2; Route 53 answers InvalidChangeBatch).
- */
+const RECORD_APEX = defineRule({
+  code: "RECORD-APEX",
+  severity: "refuse",
+  rule: "a zone's apex has SOA and NS records, so it cannot have a CNAME (RFC 1034, 3.6.2)",
+  repair: "use a subdomain; the apex needs an alias record, which this plan does not move",
+});
+
+const RECORD_OUTSIDE = defineRule({
+  code: "RECORD-OUTSIDE",
+  severity: "refuse",
+  rule: "a record's name must be within its zone",
+  repair: "correct the zone or the name",
+});
+
+const RECORD_BESIDE = defineRule({
+  code: "RECORD-BESIDE",
+  severity: "refuse",
+  rule: "a CNAME must be the only record with its name (RFC 1034, 3.6.2)",
+  repair: "remove the other records, or move that name separately",
+});
+
+/** Finds CNAMEs that Route 53 rejects with InvalidChangeBatch. */
 export function recordFindings(zone: string, records: readonly PlannedRecord[], subject: string): Finding[] {
-  const plain = (name: string): string => name.toLowerCase().replace(/\.$/, "");
-  const apex = plain(zone);
+  const apex = plainName(zone);
   return records
     .filter(({ type }) => type === "CNAME")
     .flatMap(({ name }): Finding[] => {
-      const own = plain(name);
-      if (own === apex)
-        return [
-          refuse(
-            "RECORD-APEX",
-            subject,
-            `${own} is to be a CNAME at the apex of its zone`,
-            "no CNAME at a zone's own name, where SOA and NS records are (RFC 1034, 3.6.2)",
-            "use a name below it; the apex itself needs an alias record, which this plan does not move",
-          ),
-        ];
-      if (!own.endsWith(`.${apex}`))
-        return [
-          refuse(
-            "RECORD-OUTSIDE",
-            subject,
-            `${own} is not in zone ${apex}`,
-            "a zone has records of its own names only",
-            "name its zone, or correct the name",
-          ),
-        ];
-      const beside = [
+      const own = plainName(name);
+      if (own === apex) return [RECORD_APEX(subject, `${own} would be a CNAME at the apex of its zone`)];
+      if (!own.endsWith(`.${apex}`)) return [RECORD_OUTSIDE(subject, `${own} is not in zone ${apex}`)];
+      const otherTypes = [
         ...new Set(
-          records.filter((one) => plain(one.name) === own && one.type !== "CNAME").map(({ type }) => type),
+          records
+            .filter((one) => plainName(one.name) === own && one.type !== "CNAME")
+            .map(({ type }) => type),
         ),
       ];
-      if (beside.length === 0) return [];
+      if (otherTypes.length === 0) return [];
       return [
-        refuse(
-          "RECORD-BESIDE",
-          subject,
-          `${own} is to be a CNAME beside ${beside.join(", ")}`,
-          "a CNAME is the only record of its name (RFC 1034, 3.6.2)",
-          "remove the other records, or move that name by itself",
-        ),
+        RECORD_BESIDE(subject, `${own} would be a CNAME next to records of type ${otherTypes.join(", ")}`),
       ];
     });
 }

@@ -1,43 +1,42 @@
 /**
- * Every address range in play held against every other: both VPCs with their secondary ranges, pods, services, subnets.
- * A containment counts whichever side it is on (VPC peering guide, "VPC peering limitations": overlapping ranges, one is
- * enough, make a peering impossible).
+ * Checks all CIDRs against each other: both VPCs' primary and secondary CIDRs, pods, Services and subnets. A single
+ * overlap, in either direction, makes peering impossible (VPC peering guide, "VPC peering limitations").
  */
 
 import { eachSound } from "../support/each-sound.ts";
-import { refuse, warn, type Finding } from "../finding.ts";
+import { defineRule, type Finding } from "../finding.ts";
 import { contains, overlaps, parseRange, type Range } from "./ranges.ts";
 import type { RangeSettings } from "./settings.ts";
 
-/** A range as the config has it. */
-interface Written {
+/** A CIDR as written in the config. */
+interface CidrSetting {
   readonly text: string;
   readonly path: string;
-  /** For people. */
+  /** Describes the CIDR in messages. */
   readonly what: string;
 }
 
-type Placed = Written & Range;
+type ParsedCidr = CidrSetting & Range;
 type RangeRule = (settings: RangeSettings, root: string) => readonly Finding[];
 type Side = "old" | "new";
 
 const SIDES: readonly Side[] = ["new", "old"];
 
-/** Of VPCs and subnets alike (VPC user guide, "VPC CIDR blocks" and "Subnet CIDR blocks"). */
+/** Prefix limits for both VPCs and subnets (VPC user guide, "VPC CIDR blocks" and "Subnet CIDR blocks"). */
 const LARGEST = 16;
 const SMALLEST = 28;
 
-/** Addresses with a meaning of their own, which nobody can have. */
+/** Special-purpose addresses that cannot be assigned. */
 const RESERVED = ["0.0.0.0/8", "127.0.0.0/8", "169.254.0.0/16", "224.0.0.0/3"];
 
 const PRIVATE = ["10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16"];
 const BENCHMARKS = "198.19.0.0/16";
 
 /**
- * Where a VPC's own range is, and what AWS does not associate with it then; the first that fits counts (VPC user guide,
+ * The secondary CIDRs that AWS forbids, by the block of the primary CIDR. The first match applies (VPC user guide,
  * "IPv4 CIDR block association restrictions").
  */
-const RESTRICTED: readonly (readonly [own: string, never: readonly string[]])[] = [
+const RESTRICTED: readonly (readonly [primary: string, forbidden: readonly string[]])[] = [
   ["10.0.0.0/15", ["10.0.0.0/16", "172.16.0.0/12", "192.168.0.0/16", BENCHMARKS]],
   ["10.0.0.0/8", ["172.16.0.0/12", "192.168.0.0/16", BENCHMARKS]],
   ["172.16.0.0/12", ["172.31.0.0/16", "10.0.0.0/8", "192.168.0.0/16", BENCHMARKS]],
@@ -46,29 +45,29 @@ const RESTRICTED: readonly (readonly [own: string, never: readonly string[]])[] 
   ["0.0.0.0/0", [...PRIVATE, BENCHMARKS]],
 ];
 
-/** What is no range is told by {@link unreadable}, and left out by all others. */
-const read = (written: readonly Written[]): Placed[] =>
+/** Skips malformed CIDRs, which {@link unreadable} reports. */
+const read = (written: readonly CidrSetting[]): ParsedCidr[] =>
   written.flatMap((one) => {
     const range = parseRange(one.text);
     return range === null ? [] : [{ ...one, ...range }];
   });
 
-const vpcRanges = (settings: RangeSettings, side: Side, root: string): Written[] =>
+const vpcRanges = (settings: RangeSettings, side: Side, root: string): CidrSetting[] =>
   settings[side].cidrs.map((text, index) => ({
     text,
     path: `${root}.${side}.cidrs[${index}]`,
-    what: `a range of the ${side} VPC`,
+    what: `a CIDR of the ${side} VPC`,
   }));
 
-const podRange = ({ pods }: RangeSettings, root: string): Written[] => [
-  { text: pods, path: `${root}.pods`, what: "the range of the pods" },
+const podRange = ({ pods }: RangeSettings, root: string): CidrSetting[] => [
+  { text: pods, path: `${root}.pods`, what: "the pod CIDR" },
 ];
 
-const serviceRange = ({ services }: RangeSettings, root: string): Written[] => [
-  { text: services, path: `${root}.services`, what: "the range of the Services" },
+const serviceRange = ({ services }: RangeSettings, root: string): CidrSetting[] => [
+  { text: services, path: `${root}.services`, what: "the Service CIDR" },
 ];
 
-const subnetRanges = (settings: RangeSettings, side: Side, root: string): Written[] =>
+const subnetRanges = (settings: RangeSettings, side: Side, root: string): CidrSetting[] =>
   Object.entries(settings[side].zones).flatMap(([zone, subnets]) =>
     (["private", "public"] as const).flatMap((kind) => {
       const text = subnets[kind];
@@ -77,6 +76,13 @@ const subnetRanges = (settings: RangeSettings, side: Side, root: string): Writte
     }),
   );
 
+const RANGE_UNREADABLE = defineRule({
+  code: "RANGE-UNREADABLE",
+  severity: "refuse",
+  rule: "an address range must be an IPv4 CIDR, such as 10.1.0.0/16",
+  repair: "write it in CIDR notation",
+});
+
 const unreadable: RangeRule = (settings, root) =>
   [
     ...SIDES.flatMap((side) => [...vpcRanges(settings, side, root), ...subnetRanges(settings, side, root)]),
@@ -84,68 +90,73 @@ const unreadable: RangeRule = (settings, root) =>
     ...serviceRange(settings, root),
   ]
     .filter(({ text }) => parseRange(text) === null)
-    .map(({ text, path }) =>
-      refuse(
-        "RANGE-UNREADABLE",
-        path,
-        `'${text}' is no IPv4 range`,
-        "a range such as 10.1.0.0/16",
-        "write it in CIDR form",
-      ),
-    );
+    .map(({ text, path }) => RANGE_UNREADABLE(path, `'${text}' is not an IPv4 CIDR`));
 
-/** No address means two things on any node. What is to be made is named before what exists: it is the one to change. */
-const apart: RangeRule = (settings, root) => {
-  // Of four kinds, of which one may be broken.
-  const [after = [], before = [], pods = [], services = []] = [
+const RANGE_OVERLAP = defineRule({
+  code: "RANGE-OVERLAP",
+  severity: "refuse",
+  rule: "the CIDRs of both VPCs, the pods and the Services must not overlap, because an address must mean the same on every node",
+  repair: "choose another CIDR",
+});
+
+/** Each pair starts with the CIDR that does not exist yet, because that is the one to change. */
+const noOverlaps: RangeRule = (settings, root) => {
+  // Read each setting separately, because any of them may be malformed.
+  const [newVpc = [], oldVpc = [], pods = [], services = []] = [
     () => vpcRanges(settings, "new", root),
     () => vpcRanges(settings, "old", root),
     () => podRange(settings, root),
     () => serviceRange(settings, root),
   ].map((written) => read(eachSound([written], (one) => one())));
   return [
-    ...pairs(after, before),
-    ...within(after),
-    ...within(before),
-    ...(settings.podsAreVpcAddresses ? [] : [...pairs(after, pods), ...pairs(pods, before)]),
-    ...pairs(after, services),
-    ...pairs(services, before),
+    ...pairs(newVpc, oldVpc),
+    ...within(newVpc),
+    ...within(oldVpc),
+    ...(settings.podsAreVpcAddresses ? [] : [...pairs(newVpc, pods), ...pairs(pods, oldVpc)]),
+    ...pairs(newVpc, services),
+    ...pairs(services, oldVpc),
     ...pairs(pods, services),
   ]
     .filter(([a, b]) => overlaps(a, b))
     .map(([a, b]) => {
       const how = contains(a, b) ? (contains(b, a) ? "is the same as" : "contains") : "lies in";
-      return refuse(
-        "RANGE-OVERLAP",
-        a.path,
-        `${a.text} (${a.what}) ${how} ${b.text} (${b.what}, ${b.path})`,
-        "no two ranges in play have an address in common: VPCs with all their ranges, pods, Services",
-        `choose another range for ${a.path}: an address has to mean one thing on every node`,
-      );
+      return RANGE_OVERLAP(a.path, `${a.text} (${a.what}) ${how} ${b.text} (${b.what}, ${b.path})`, {
+        repair: `choose another CIDR for ${a.path}`,
+      });
     });
 };
 
-const pairs = (some: readonly Placed[], others: readonly Placed[]): [Placed, Placed][] =>
-  some.flatMap((one) => others.map((other): [Placed, Placed] => [one, other]));
+const pairs = (some: readonly ParsedCidr[], others: readonly ParsedCidr[]): [ParsedCidr, ParsedCidr][] =>
+  some.flatMap((one) => others.map((other): [ParsedCidr, ParsedCidr] => [one, other]));
 
-const within = (all: readonly Placed[]): [Placed, Placed][] =>
-  all.flatMap((one, index) => all.slice(0, index).map((other): [Placed, Placed] => [one, other]));
+const within = (all: readonly ParsedCidr[]): [ParsedCidr, ParsedCidr][] =>
+  all.flatMap((one, index) => all.slice(0, index).map((other): [ParsedCidr, ParsedCidr] => [one, other]));
 
 const sized: RangeRule = (settings, root) =>
-  SIDES.flatMap((side) => read(vpcRanges(settings, side, root)).flatMap(sizeFinding));
+  SIDES.flatMap((side) => read(vpcRanges(settings, side, root)).flatMap(sizeFindings));
 
-function sizeFinding({ path, text, prefix, what }: Placed): Finding[] {
+const RANGE_SIZE = defineRule({
+  code: "RANGE-SIZE",
+  severity: "refuse",
+  rule: `a VPC or subnet CIDR must be from /${LARGEST} to /${SMALLEST} (VPC user guide)`,
+  repair: "choose a CIDR within these limits",
+});
+
+function sizeFindings({ path, text, prefix, what }: ParsedCidr): Finding[] {
   if (prefix >= LARGEST && prefix <= SMALLEST) return [];
   return [
-    refuse(
-      "RANGE-SIZE",
-      path,
-      `${text} (${what}) is too ${prefix < LARGEST ? "large" : "small"}`,
-      `from /${LARGEST} to /${SMALLEST} (VPC user guide)`,
-      prefix < LARGEST ? "split it into several ranges of the VPC" : "give a larger range",
-    ),
+    RANGE_SIZE(path, `${text} (${what}) is too ${prefix < LARGEST ? "large" : "small"}`, {
+      repair: prefix < LARGEST ? "split it into several CIDRs of the VPC" : "choose a larger CIDR",
+    }),
   ];
 }
+
+const RANGE_RESERVED = defineRule({
+  code: "RANGE-RESERVED",
+  severity: "refuse",
+  rule: "loopback, link-local, multicast and reserved addresses cannot be assigned (RFC 6890)",
+  repair: "choose an RFC 1918 CIDR",
+});
 
 const usable: RangeRule = (settings, root) =>
   read([
@@ -155,15 +166,7 @@ const usable: RangeRule = (settings, root) =>
   ]).flatMap((range) => {
     const reserved = RESERVED.find((text) => touches(range, text));
     if (reserved === undefined) return [];
-    return [
-      refuse(
-        "RANGE-RESERVED",
-        range.path,
-        `${range.text} (${range.what}) has addresses of ${reserved}`,
-        "loopback, link-local, multicast and reserved addresses are nobody's own (RFC 6890)",
-        "choose a range of RFC 1918",
-      ),
-    ];
+    return [RANGE_RESERVED(range.path, `${range.text} (${range.what}) overlaps ${reserved}`)];
   });
 
 const touches = (range: Range, text: string): boolean => {
@@ -171,27 +174,41 @@ const touches = (range: Range, text: string): boolean => {
   return other !== null && overlaps(range, other);
 };
 
-/** The old VPC has its ranges already. */
+const RANGE_SECONDARY = defineRule({
+  code: "RANGE-SECONDARY",
+  severity: "refuse",
+  rule: 'a VPC\'s primary CIDR restricts which secondary CIDRs it can have (VPC user guide, "IPv4 CIDR block association restrictions")',
+  repair: "choose a CIDR in 100.64.0.0/10, or in the same RFC 1918 block as the primary CIDR",
+});
+
+/** Checks only the new VPC, because the old VPC already has its CIDRs. */
 const associable: RangeRule = (settings, root) => {
-  const [own, ...others] = read(vpcRanges(settings, "new", root));
-  if (own === undefined) return [];
-  const [block = "", never = []] = RESTRICTED.find(([text]) => touches(own, text)) ?? [];
+  const [primary, ...others] = read(vpcRanges(settings, "new", root));
+  if (primary === undefined) return [];
+  const [block = "", forbidden = []] = RESTRICTED.find(([text]) => touches(primary, text)) ?? [];
   return others.flatMap((other) => {
-    const restricted = never.find((text) => touches(other, text));
+    const restricted = forbidden.find((text) => touches(other, text));
     if (restricted === undefined) return [];
     return [
-      refuse(
-        "RANGE-SECONDARY",
+      RANGE_SECONDARY(
         other.path,
-        `${other.text} is in ${restricted}, and the VPC's own range ${own.text} in ${block === "0.0.0.0/0" ? "none of RFC 1918" : block}`,
-        'AWS associates no such range with it (VPC user guide, "IPv4 CIDR block association restrictions")',
-        PRIVATE.some((text) => touches(own, text))
-          ? "choose one in 100.64.0.0/10, or in the block of RFC 1918 where the VPC's own range is"
-          : "choose one in 100.64.0.0/10, or make this one the VPC's own: the first of the list",
+        `${other.text} is in ${restricted}, but the VPC's primary CIDR ${primary.text} is in ${block === "0.0.0.0/0" ? "no RFC 1918 block" : block}`,
+        {
+          repair: PRIVATE.some((text) => touches(primary, text))
+            ? undefined
+            : "choose a CIDR in 100.64.0.0/10, or make this one the primary CIDR by listing it first",
+        },
       ),
     ];
   });
 };
+
+const RANGE_PODS = defineRule({
+  code: "RANGE-PODS",
+  severity: "warn",
+  rule: "with the AWS VPC CNI, pods get addresses from their VPC",
+  repair: "set podsAreVpcAddresses to false, or set the pods' actual CIDR",
+});
 
 const podsInVpc: RangeRule = (settings, root) => {
   if (!settings.podsAreVpcAddresses) return [];
@@ -199,15 +216,23 @@ const podsInVpc: RangeRule = (settings, root) => {
   return read(podRange(settings, root))
     .filter((pods) => !vpcs.some((range) => overlaps(pods, range)))
     .map((pods) =>
-      warn(
-        "RANGE-PODS",
-        pods.path,
-        `${pods.text} is in neither VPC, though podsAreVpcAddresses is true`,
-        "with the AWS VPC CNI pods have addresses of their VPC",
-        "set podsAreVpcAddresses to false, or give the range that the pods really have",
-      ),
+      RANGE_PODS(pods.path, `${pods.text} is in neither VPC, though podsAreVpcAddresses is true`),
     );
 };
+
+const SUBNET_OUTSIDE = defineRule({
+  code: "SUBNET-OUTSIDE",
+  severity: "refuse",
+  rule: "a subnet must be within one of its VPC's CIDRs (EC2 API, InvalidSubnet.Range)",
+  repair: "choose a block within the VPC's CIDRs, or add a CIDR to the VPC",
+});
+
+const SUBNET_OVERLAP = defineRule({
+  code: "SUBNET-OVERLAP",
+  severity: "refuse",
+  rule: "the subnets of a VPC must not overlap (EC2 API, InvalidSubnet.Conflict)",
+  repair: "give each subnet a separate CIDR",
+});
 
 const subnetsOf =
   (side: Side): RangeRule =>
@@ -217,30 +242,21 @@ const subnetsOf =
     const outside = subnets
       .filter((subnet) => !ranges.some((range) => contains(range, subnet)))
       .map((subnet) =>
-        refuse(
-          "SUBNET-OUTSIDE",
+        SUBNET_OUTSIDE(
           subnet.path,
-          `${subnet.text} (${subnet.what}) is in none of ${ranges.map(({ text }) => text).join(", ")}`,
-          `a subnet lies in one of its VPC's ranges, those of ${root}.${side}.cidrs (EC2 API, InvalidSubnet.Range)`,
-          "choose a part of one of them, or add a range to the VPC",
+          `${subnet.text} (${subnet.what}) is in none of ${ranges.map(({ text }) => text).join(", ")} (${root}.${side}.cidrs)`,
         ),
       );
     const twice = within(subnets)
       .filter(([a, b]) => overlaps(a, b))
       .map(([a, b]) =>
-        refuse(
-          "SUBNET-OVERLAP",
-          a.path,
-          `${a.text} (${a.what}) overlaps ${b.text} (${b.what}, ${b.path})`,
-          "subnets of a VPC have no address in common (EC2 API, InvalidSubnet.Conflict)",
-          "give each a part of its own",
-        ),
+        SUBNET_OVERLAP(a.path, `${a.text} (${a.what}) overlaps ${b.text} (${b.what}, ${b.path})`),
       );
-    return [...outside, ...twice, ...subnets.flatMap(sizeFinding)];
+    return [...outside, ...twice, ...subnets.flatMap(sizeFindings)];
   };
 
 export const RANGE_RULES: readonly RangeRule[] = [
-  apart,
+  noOverlaps,
   unreadable,
   sized,
   usable,

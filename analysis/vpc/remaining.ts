@@ -1,12 +1,13 @@
-/** What keeps workers from being empty that nobody drains: for people who wait for it. */
-import { bucketsOn } from "../conditions/drains.ts";
+/** Lists the pods left on workers that are not actively drained, for users who are waiting for them to empty. */
+import { bucketsOn } from "../drain/on-nodes.ts";
 import type { Inventory } from "../inventory.ts";
+import { counted } from "../support/text.ts";
 
 const LISTED = 20;
-/** Workloads that `kubectl rollout restart` makes anew. */
+/** Workloads whose pods `kubectl rollout restart` replaces. */
 const RESTARTED = new Set(["Deployment", "StatefulSet"]);
 
-/** One line for each workload that still has pods on these nodes, those with the most first; empty: none has. */
+/** One line per workload that still has pods on these nodes, most pods first. Empty if no pods are left. */
 export function remainingText(
   inventory: Inventory,
   nodes: readonly string[],
@@ -19,20 +20,18 @@ export function remainingText(
   const owners = Map.groupBy(left, ({ owner, pod }) => owner ?? `${pod.namespace}/Pod/${pod.name}`);
   const lines = [...owners]
     .toSorted(([, one], [, other]) => other.length - one.length)
-    .map(([owner, pods]) => `  ${owner}: ${count(pods.length, "pod")}, ${wayOut(owner)}`);
+    .map(([owner, pods]) => `  ${owner}: ${counted(pods.length, "pod")}, ${staysUntil(owner)}`);
   const more = lines.length - LISTED;
   return [
-    `${count(left.length, "pod")} of ${count(owners.size, "workload")} still on ${busy.size} of ${count(nodes.length, "worker")}; made anew, they land elsewhere:`,
+    `${counted(left.length, "pod")} of ${counted(owners.size, "workload")} still on ${busy.size} of ${counted(nodes.length, "worker")}; their replacement pods will run elsewhere:`,
     ...lines.slice(0, LISTED),
     ...(more > 0 ? [`  … and ${more} more workloads`] : []),
   ];
 }
 
-function wayOut(owner: string): string {
+function staysUntil(owner: string): string {
   const [namespace = "", kind = "", name = ""] = owner.split("/");
   if (RESTARTED.has(kind))
-    return `by its next release, or kubectl -n ${namespace} rollout restart ${kind.toLowerCase()}/${name}`;
-  return kind === "Job" ? "at its end" : "when it is deleted";
+    return `until its next release, or kubectl -n ${namespace} rollout restart ${kind.toLowerCase()}/${name}`;
+  return kind === "Job" ? "until it finishes" : "until it is deleted";
 }
-
-const count = (number: number, what: string): string => `${number} ${what}${number === 1 ? "" : "s"}`;

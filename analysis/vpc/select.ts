@@ -1,4 +1,4 @@
-/** Which nodes are workers of the cluster in one of its VPCs: by the instance behind the node, not by its name or address. */
+/** Selects the cluster's workers in one VPC. A node's VPC comes from its instance, not from its name or address. */
 
 import type { AwsFacts, InstanceFacts, VpcFacts } from "../aws.ts";
 import type { Inventory, NodeFacts } from "../inventory.ts";
@@ -11,9 +11,9 @@ export interface WorkerQuestion {
   readonly vpc: string;
   /** Value of the tag {@link CLUSTER_TAG} on its instances. */
   readonly clusterTag: string;
-  /** Only nodes that carry all of these. Undefined: all. */
+  /** If set, selects only nodes with all of these labels. */
   readonly labels?: Readonly<Record<string, string>> | undefined;
-  /** Only what these Auto Scaling groups have started: two fleets may share a VPC. Undefined: all, of whatever group. */
+  /** If set, selects only instances of these Auto Scaling groups. Two fleets may share a VPC. */
   readonly groups?: readonly string[] | undefined;
 }
 
@@ -25,25 +25,25 @@ export interface Worker {
 export interface Workers {
   /** In the inventory's order. */
   readonly workers: readonly Worker[];
-  /** Instances of the VPC with the tag, pending or running, that no Node stands for (whatever the labels asked for). */
+  /** The cluster's pending or running instances in the VPC that have no Node. `labels` does not apply to them. */
   readonly withoutNode: readonly InstanceFacts[];
-  /** Nodes, but those of the control plane, of which no instance is known: nobody can say in which VPC they are. */
+  /** Worker nodes whose instance, and therefore VPC, is unknown. */
   readonly withoutInstance: readonly NodeFacts[];
 }
 
-/** Nodes of the control plane are no workers. An instance that is on its way out is still one, as long as its Node is there. */
-export function workersOf(inventory: Inventory, aws: AwsFacts, question: WorkerQuestion): Workers {
-  const { vpc, clusterTag, labels = {}, groups } = question;
+/** Excludes control-plane nodes. A terminating instance counts as a worker while its Node exists. */
+export function workersOf(inventory: Inventory, aws: AwsFacts, selector: WorkerQuestion): Workers {
+  const { vpc, clusterTag, labels = {}, groups } = selector;
   const vpcIds = new Set(vpcsNamed(aws, vpc).map(({ id }) => id));
-  const asked = groups === undefined ? null : new Set(groups);
+  const groupNames = groups === undefined ? null : new Set(groups);
   const ofCluster = aws.instances.filter(
     (instance) =>
       vpcIds.has(instance.vpcId) &&
       instance.tags[CLUSTER_TAG] === clusterTag &&
-      (asked === null || (instance.group !== null && asked.has(instance.group))),
+      (groupNames === null || (instance.group !== null && groupNames.has(instance.group))),
   );
-  const here = new Map(ofCluster.map((instance) => [instance.id, instance]));
-  const anywhere = new Set(aws.instances.map(({ id }) => id));
+  const selected = new Map(ofCluster.map((instance) => [instance.id, instance]));
+  const knownIds = new Set(aws.instances.map(({ id }) => id));
   const seen = new Set<string>();
   const workers: Worker[] = [];
   const withoutInstance: NodeFacts[] = [];
@@ -51,8 +51,8 @@ export function workersOf(inventory: Inventory, aws: AwsFacts, question: WorkerQ
     const id = instanceIdOf(node);
     if (id !== null) seen.add(id);
     if (node.controlPlane) continue;
-    if (id === null || !anywhere.has(id)) withoutInstance.push(node);
-    const instance = id === null ? undefined : here.get(id);
+    if (id === null || !knownIds.has(id)) withoutInstance.push(node);
+    const instance = id === null ? undefined : selected.get(id);
     if (instance !== undefined && carries(node, labels)) workers.push({ node, instance });
   }
   return {
@@ -69,13 +69,13 @@ export const vpcsNamed = (aws: AwsFacts, name: string): VpcFacts[] =>
   aws.vpcs.filter((vpc) => vpc.name === name);
 
 /**
- * The instance that a Node's `spec.providerID` names (`aws:///eu-central-1a/i-0123456789abcdef0`, as the AWS cloud
- * provider writes it); null where it names none, or was not read.
+ * The instance ID in a Node's `spec.providerID`, which the AWS cloud provider writes as
+ * `aws:///eu-central-1a/i-0123456789abcdef0`. Null if it has none or was not read.
  */
 export const instanceIdOf = ({ providerId }: Pick<NodeFacts, "providerId">): string | null =>
   /^aws:\/\/\/(?:[^/]*\/)?(i-[^/]+)$/.exec(providerId ?? "")?.[1] ?? null;
 
-/** False: the inventory was read without provider ids, so nobody can say which node is where. */
+/** False if the inventory was read without provider IDs, so the nodes' VPCs are unknown. */
 export const placesKnown = (inventory: Inventory): boolean =>
   inventory.nodes.every(({ providerId }) => providerId !== undefined);
 

@@ -1,16 +1,16 @@
-/** What of the config of plan `vpc` is judged here; `VpcConfig` of config/vpc.ts fits. */
+/** The part of `VpcConfig` (config/vpc.ts) that this folder validates. */
 
 import type { Finding } from "../finding.ts";
 import type { Taint } from "../inventory.ts";
 import type { GroupSettings, Purchase } from "./groups.ts";
 
-/** Where the settings are in the stack's config: the beginning of every path in a finding. */
+/** The config key of the settings. Every path in a finding starts with it. */
 export const CONFIG_ROOT = "cluster-migration:vpc";
 
 /**
- * One thing that can be wrong with a config, told by the path of the setting to change. Each looks at no more than it needs:
- * where a setting is missing or malformed, the rules that do without it are still judged (config/sound.ts).
- * @param root beginning of every path
+ * Reports one kind of config problem, by the path of the setting to change. A rule reads only the settings that it
+ * needs, so it still runs if others are missing or malformed (config/sound.ts).
+ * @param root the prefix of every path
  */
 export type VpcRule = (settings: VpcSettings, root: string) => readonly Finding[];
 
@@ -22,7 +22,7 @@ export interface SubnetSettings {
 export interface PlaceSettings {
   /** Tag `Name` of the VPC. */
   readonly name: string;
-  /** The first is the VPC's own range, the others are secondary ones. */
+  /** The primary CIDR, followed by any secondary CIDRs. */
   readonly cidrs: readonly string[];
   readonly zones: Readonly<Record<string, SubnetSettings>>;
   readonly natGateways: boolean;
@@ -33,7 +33,7 @@ export interface RangeSettings {
   readonly new: PlaceSettings;
   readonly pods: string;
   readonly services: string;
-  /** Pods have addresses of their VPC (AWS VPC CNI). */
+  /** Pods get their addresses from the VPC (AWS VPC CNI). */
   readonly podsAreVpcAddresses: boolean;
 }
 
@@ -42,7 +42,7 @@ export interface PoolSettings {
   readonly instanceTypes: readonly string[];
   readonly purchase: readonly Purchase[];
   readonly zones?: readonly string[] | undefined;
-  /** Of each of its groups. */
+  /** The size of each of the pool's Auto Scaling groups. */
   readonly size: { readonly min: number; readonly desired: number; readonly max: number };
   readonly labels: Readonly<Record<string, string>>;
   readonly taints: readonly Taint[];
@@ -58,7 +58,7 @@ export interface MemberSettings {
   readonly etcd?: string | undefined;
 }
 
-/** The control plane's own move. */
+/** The settings for moving the control plane. */
 export interface MoveSettings {
   readonly securityGroup: string;
   readonly instanceProfile: string;

@@ -1,6 +1,6 @@
-/** The script that an instance of a pool runs when it starts: it tells the kubelet its labels and taints. */
+/** The user data of worker instances. It passes the pool's labels and taints to the kubelet. */
 
-import { refuse, warn, type Finding } from "../finding.ts";
+import { defineRule, type Finding } from "../finding.ts";
 
 export interface UserDataParts {
   readonly cluster: string;
@@ -9,7 +9,7 @@ export interface UserDataParts {
   readonly taints: readonly { readonly key: string; readonly value: string; readonly effect: string }[];
 }
 
-/** Calls the bootstrap script that the image brings along, as the images of amazon-eks-ami and their kin do. */
+/** Calls a bootstrap script in the image, as with amazon-eks-ami and similar images. */
 export const DEFAULT_USER_DATA = `#!/bin/bash
 set -o errexit -o nounset -o pipefail
 # Pool {pool}
@@ -18,10 +18,10 @@ set -o errexit -o nounset -o pipefail
 `;
 
 /**
- * Fills in {cluster}, {pool}, {labels} (`a=b,c=d`) and {taints} (`key=value:Effect,…`), in the form of the kubelet's
- * flags `--node-labels` and `--register-with-taints`, which both take an empty value. What a shell would expand,
- * \${cluster}, is left to the shell. Labels are sorted by key, so that equal settings make equal text.
- * @param template null: {@link DEFAULT_USER_DATA}
+ * Fills in {cluster}, {pool}, {labels} (`a=b,c=d`) and {taints} (`key=value:Effect,…`). These are the formats of the
+ * kubelet's `--node-labels` and `--register-with-taints`, which both accept an empty value. Shell expansions such as
+ * \${cluster} are left alone. Labels are sorted by key, so that equal settings give equal text.
+ * @param template null selects {@link DEFAULT_USER_DATA}
  */
 export function renderUserData(template: string | null, parts: UserDataParts): string {
   const labels = Object.entries(parts.labels)
@@ -41,13 +41,27 @@ export function renderUserData(template: string | null, parts: UserDataParts): s
   );
 }
 
-/** Raw, before base64 (EC2 user guide, "Run commands when you launch an EC2 instance"). In bytes. */
+/** In bytes, before base64 encoding (EC2 user guide, "Run commands when you launch an EC2 instance"). */
 export const USER_DATA_LIMIT = 16 * 1024;
 
+export const USER_DATA_LENGTH = defineRule({
+  code: "USER-DATA-LENGTH",
+  severity: "refuse",
+  rule: `user data may have at most ${USER_DATA_LIMIT} bytes before base64 encoding (EC2 user guide)`,
+  repair: "download the bulk of the script at boot, for example from S3",
+});
+
+const USER_DATA_UNTOLD = defineRule({
+  code: "USER-DATA-UNTOLD",
+  severity: "warn",
+  rule: "a node must register with its pool's labels and taints, because pods can be scheduled before a later taint is set",
+  repair: "unless the image sets them, put {labels} and {taints} into the template",
+});
+
 /**
- * On the text of each pool. Refused: more than EC2 takes. A warning where a pool's labels or taints are not in it: the
- * template may set them in a way of its own, such as the kubelet's config file.
- * @param template null: {@link DEFAULT_USER_DATA}
+ * Checks each pool's rendered user data. Missing labels or taints are only a warning, because the template may set
+ * them another way, such as in the kubelet's config file.
+ * @param template null selects {@link DEFAULT_USER_DATA}
  * @param subject the setting that names the template
  */
 export function userDataFindings(
@@ -59,11 +73,11 @@ export function userDataFindings(
   const long = texts
     .map(({ pool, text }) => ({ pool, bytes: new TextEncoder().encode(text).length }))
     .filter(({ bytes }) => bytes > USER_DATA_LIMIT);
-  const without = (what: "labels" | "taints", told: (parts: UserDataParts) => readonly string[]) => ({
+  const without = (what: "labels" | "taints", expected: (parts: UserDataParts) => readonly string[]) => ({
     what,
-    pools: texts.filter((one) => told(one).some((value) => !one.text.includes(value))),
+    pools: texts.filter((one) => expected(one).some((value) => !one.text.includes(value))),
   });
-  const untold = [
+  const omitted = [
     without("labels", ({ labels }) => Object.entries(labels).map(([key, value]) => `${key}=${value}`)),
     without("taints", ({ taints }) => taints.map(({ key, value, effect }) => `${key}=${value}:${effect}`)),
   ];
@@ -71,23 +85,20 @@ export function userDataFindings(
     ...(long.length === 0
       ? []
       : [
-          refuse(
-            "USER-DATA-LENGTH",
+          USER_DATA_LENGTH(
             subject,
             `the user data of ${poolsText(long)} has up to ${Math.max(...long.map(({ bytes }) => bytes))} bytes`,
-            `at most ${USER_DATA_LIMIT} bytes before base64 (EC2 user guide)`,
-            "have the script fetch its longer part, such as from S3",
           ),
         ]),
-    ...untold
+    ...omitted
       .filter((one) => one.pools.length > 0)
       .map((one) =>
-        warn(
-          "USER-DATA-UNTOLD",
+        USER_DATA_UNTOLD(
           subject,
-          `the user data of ${poolsText(one.pools)} does not tell the kubelet all its ${one.what}`,
-          "a node has its pool's labels and taints before the first pod comes: a taint that is set later lets pods in",
-          `unless the image does it, put {${one.what}} into the template: --${one.what === "labels" ? "node-labels" : "register-with-taints"}={${one.what}}`,
+          `the user data of ${poolsText(one.pools)} does not pass all its ${one.what} to the kubelet`,
+          {
+            repair: `unless the image sets them, put {${one.what}} into the template: --${one.what === "labels" ? "node-labels" : "register-with-taints"}={${one.what}}`,
+          },
         ),
       ),
   ];

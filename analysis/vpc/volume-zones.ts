@@ -1,10 +1,10 @@
 /**
- * Volumes that could be mounted nowhere in the new place (STO-01). A volume of EBS is bound to its zone, not to a VPC: where
- * the zone is there, it goes along. Judged on the planned pools, before they stand.
+ * Finds volumes that no planned pool in the new VPC could mount (STO-01), before the pools are created. An EBS volume
+ * is bound to a zone, not to a VPC, so it can move if the new VPC has that zone.
  */
 
 import { podKey } from "../drain/filters.ts";
-import { refuse, type Finding } from "../finding.ts";
+import { defineRule, type Finding } from "../finding.ts";
 import type { Inventory, NodeTerm, PodFacts, Taint, VolumeFacts } from "../inventory.ts";
 import { isZoneKey, matchesTerms, termsText, ZONE_LABEL } from "../workloads/node-affinity.ts";
 import { untolerated, VolumeIndex } from "../placement/obstacles.ts";
@@ -17,9 +17,8 @@ export interface PlannedPool {
 }
 
 /**
- * One refusal for each volume of these pods whose zone no pool has on which its pod may run; one for each volume that is
- * bound to a single node.
- * @param inventory with claims and volumes read
+ * Reports each volume that is bound to a single node, or whose zone has no pool that can run its pod.
+ * @param inventory must include claims and volumes
  */
 export function volumeZoneFindings(
   inventory: Inventory,
@@ -29,12 +28,35 @@ export function volumeZoneFindings(
   const index = new VolumeIndex(inventory);
   return pods.flatMap((pod) => {
     const possible = pools.filter((pool) => mayRun(pod, pool));
-    return index.lasting(pod).flatMap((volume) => {
+    return index.persistent(pod).flatMap((volume) => {
       const found = volumeFinding(volume, pod, possible);
       return found === null ? [] : [found];
     });
   });
 }
+
+const VOLUME_NODE = defineRule({
+  code: "VOLUME-NODE",
+  severity: "refuse",
+  rule: "a volume on a node's local disk cannot move, and is lost with the instance",
+  repair: "before starting this plan, copy the data to a volume that can move and switch the workload to it",
+});
+
+const VOLUME_POOL = defineRule({
+  code: "VOLUME-POOL",
+  severity: "refuse",
+  rule: "a pod needs a node in its volume's zone that matches its node selector and has only taints that it tolerates",
+  repair:
+    "give a pool in the volume's zone the labels that the pod selects, and only taints that it tolerates",
+});
+
+const VOLUME_ZONE = defineRule({
+  code: "VOLUME-ZONE",
+  severity: "refuse",
+  rule: "an EBS volume is bound to its zone (EC2 user guide), so its pod stays Pending without a node in that zone",
+  repair:
+    "give the new VPC and the pool a subnet in the volume's zone, or move the data to one of their zones",
+});
 
 function volumeFinding(volume: VolumeFacts, pod: PodFacts, pools: readonly PlannedPool[]): Finding | null {
   const terms = zoneTermsOf(volume);
@@ -42,38 +64,26 @@ function volumeFinding(volume: VolumeFacts, pod: PodFacts, pools: readonly Plann
   const subject = `PersistentVolume ${volume.name}`;
   const used = `of pod ${podKey(pod)}`;
   if (terms.length === 0) {
-    return refuse(
-      "VOLUME-NODE",
-      subject,
-      `${used} is bound to ${termsText(volume.nodeAffinity ?? [])}`,
-      "a volume on one node's own disk does not move: it is lost with its instance",
-      "copy its data to a volume that can move, and let the workload use that one, before this plan starts",
-    );
+    return VOLUME_NODE(subject, `${used} is bound to ${termsText(volume.nodeAffinity ?? [])}`);
   }
   const needed = zonesText(terms);
   if (pools.length === 0) {
-    return refuse(
-      "VOLUME-POOL",
-      subject,
-      `${used} can be mounted in ${needed} only, and no new pool takes its pod`,
-      "a pod runs where its node selector fits and the taints are tolerated; with a volume also in that volume's zone",
-      `give a pool in ${needed} the labels that the pod selects, and no taint that it does not tolerate`,
-    );
+    return VOLUME_POOL(subject, `${used} can be mounted only in ${needed}, and no new pool can run its pod`, {
+      repair: `give a pool in ${needed} the labels that the pod selects, and only taints that it tolerates`,
+    });
   }
   const zones = [...new Set(pools.flatMap((pool) => pool.zones))].sort();
   if (zones.some((zone) => matchesTerms(terms, { name: "", labels: { [ZONE_LABEL]: zone } }))) return null;
-  return refuse(
-    "VOLUME-ZONE",
+  return VOLUME_ZONE(
     subject,
-    `${used} can be mounted in ${needed} only; the new pools for its pod (${pools.map(({ name }) => name).join(", ")}) have ${zones.join(", ")}`,
-    "an EBS volume is bound to its zone (EC2 user guide), so its pod would stay Pending",
-    `give the new place and the pool a subnet in ${needed}, or move the data to a zone that is there`,
+    `${used} can be mounted only in ${needed}; the new pools for its pod (${pools.map(({ name }) => name).join(", ")}) have ${zones.join(", ")}`,
+    { repair: `give the new VPC and the pool a subnet in ${needed}, or move the data to one of their zones` },
   );
 }
 
 /**
- * What of a volume's affinity speaks of zones; null: nothing binds it to a place that might be missing. Empty: it is
- * bound to a node. Other labels (of a CSI driver's own) are left to the scheduler: nobody knows them of nodes to come.
+ * The zone terms of a volume's node affinity. Null if any zone will do; empty if the volume is bound to a node. Other
+ * labels, such as a CSI driver's, are unknown for future nodes and are left to the scheduler.
  */
 function zoneTermsOf({ nodeAffinity }: VolumeFacts): NodeTerm[] | null {
   if (nodeAffinity === null) return null;
@@ -94,7 +104,7 @@ const zonesText = (terms: readonly NodeTerm[]): string =>
     .sort()
     .join(", ");
 
-/** Zones apart, and of labels only those that the pool's own settings say something about. */
+/** Ignores zones, and labels that the pool's settings do not mention. */
 function mayRun(pod: PodFacts, pool: PlannedPool): boolean {
   if (untolerated(pod, pool.taints) !== null) return false;
   const contradicts = (key: string, value: string): boolean =>

@@ -1,30 +1,30 @@
 /**
- * Findings as GitHub shows them: annotations on the run, and a page of its own for all of them (GitHub keeps ten
- * annotations of a kind for each step).
- * Source: GitHub docs, Workflow commands for GitHub Actions.
+ * Formats findings as GitHub annotations, and as a job summary because GitHub keeps only ten annotations of each level
+ * per step. Source: GitHub docs, Workflow commands for GitHub Actions.
  */
 import { blocks, type Finding } from "../../analysis/finding.ts";
 import type { Review } from "../../analysis/engine/review.ts";
+import { counted } from "../../analysis/support/text.ts";
 
 export function annotations(findings: readonly Finding[]): string[] {
   return worstFirst(findings).map((finding) => {
     const { code, subject, message, rule, repair } = finding;
-    const title = property(`${code}: ${subject}`);
-    return `::${blocks(finding) ? "error" : "warning"} title=${title}::${data(`${message}\nrule: ${rule}\nrepair: ${repair}`)}`;
+    const title = escapeProperty(`${code}: ${subject}`);
+    return `::${blocks(finding) ? "error" : "warning"} title=${title}::${escapeData(`${message}\nrule: ${rule}\nrepair: ${repair}`)}`;
   });
 }
 
 export function summary({ findings, changes }: Review): string {
-  const stopped = findings.filter(blocks).length;
+  const blocking = findings.filter(blocks).length;
   const rows = worstFirst(findings).map(
     ({ severity, code, subject, message, repair }) =>
-      `| ${[severity, `\`${code}\``, subject, message, repair].map(cell).join(" | ")} |`,
+      `| ${[severity, `\`${code}\``, subject, message, repair].map(escapeCell).join(" | ")} |`,
   );
   const counts = Object.entries(changes ?? {}).map(([operation, count]) => `${count} ${operation}`);
   return [
-    `### Preview: ${stopped === 0 ? "nothing speaks against it" : `${stopped} against it`}`,
+    `### Preview: ${blocking === 0 ? "no blocking findings" : counted(blocking, "blocking finding")}`,
     "",
-    changes === null ? "It did not come to its end." : `Changes: ${counts.join(", ") || "none"}.`,
+    changes === null ? "The preview did not finish." : `Changes: ${counts.join(", ") || "none"}.`,
     "",
     ...(rows.length === 0
       ? []
@@ -37,9 +37,10 @@ const worstFirst = (findings: readonly Finding[]): Finding[] => [
   ...findings.filter((finding) => !blocks(finding)),
 ];
 
-const data = (text: string): string =>
+const escapeData = (text: string): string =>
   text.replaceAll("%", "%25").replaceAll("\r", "%0D").replaceAll("\n", "%0A");
 
-const property = (text: string): string => data(text).replaceAll(":", "%3A").replaceAll(",", "%2C");
+const escapeProperty = (text: string): string =>
+  escapeData(text).replaceAll(":", "%3A").replaceAll(",", "%2C");
 
-const cell = (text: string): string => text.replaceAll("|", "\\|").replace(/\s*\n\s*/g, "<br>");
+const escapeCell = (text: string): string => text.replaceAll("|", "\\|").replace(/\s*\n\s*/g, "<br>");

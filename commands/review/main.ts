@@ -1,22 +1,24 @@
-/** The gate of a preview in CI: what the engine, its policies and its steps say, as findings and one exit status. */
+/** Reviews a preview in CI: turns its errors, policy violations and steps into findings and an exit status. */
 import { readFileSync } from "node:fs";
 import { appendFile } from "node:fs/promises";
 import { parseArgs } from "node:util";
 import { reviewEvents, type Review } from "../../analysis/engine/review.ts";
 import { blocks, describe } from "../../analysis/finding.ts";
+import { counted } from "../../analysis/support/text.ts";
+import { stageDeletes } from "../../plans/outline.ts";
 import { runTool } from "../cli/tool.ts";
 import { annotations, summary } from "./github.ts";
 
-const HELP = `Judges a preview by the engine's own account of it.
+const HELP = `Reviews a preview from the engine's event log.
 
   PULUMI_DEBUG_COMMANDS=true pulumi preview --policy-pack policies --event-log preview.jsonl
   node commands/review/main.ts preview.jsonl [--github] [--summary FILE]
 
-  --github         findings as annotations of a GitHub run
-  --summary FILE   adds them to FILE as Markdown ($GITHUB_STEP_SUMMARY)
+  --github         print findings as GitHub annotations
+  --summary FILE   append findings to FILE as Markdown ($GITHUB_STEP_SUMMARY)
 
-Exit status 0: nothing speaks against the preview. 1: something does, or it did not come to its end. 2: misuse.
-Rules: docs/policies.md; what else is looked at: docs/ci.md.
+Exit status: 0 no blocking findings, 1 blocking findings or an unfinished preview, 2 usage error.
+See docs/policies.md for the policies and docs/ci.md for the other rules.
 `;
 
 function parse() {
@@ -29,22 +31,23 @@ function parse() {
     },
   });
   const [file, ...more] = positionals;
-  if (!values.help && (file === undefined || more.length > 0)) throw new Error("name one file of events");
+  if (!values.help && (file === undefined || more.length > 0))
+    throw new Error("expected exactly one event log");
   return { ...values, events: values.help ? "" : readFileSync(file ?? "", "utf8") };
 }
 
 async function main({ events, github, summary: page }: ReturnType<typeof parse>): Promise<number> {
-  const review = reviewEvents(events);
-  process.stdout.write(`${github ? annotations(review.findings).join("\n") : listed(review)}\n`);
+  const review = reviewEvents(events, stageDeletes);
+  process.stdout.write(`${github ? annotations(review.findings).join("\n") : asText(review)}\n`);
   if (page !== undefined) await appendFile(page, summary(review));
   return review.findings.some(blocks) ? 1 : 0;
 }
 
-function listed({ findings }: Review): string {
-  const against = findings.filter(blocks).length;
+function asText({ findings }: Review): string {
+  const blocking = findings.filter(blocks).length;
   return [
     ...findings.map(describe),
-    `${against} against the preview, ${findings.length - against} to know`,
+    `${counted(blocking, "blocking finding")}, ${counted(findings.length - blocking, "warning")}`,
   ].join("\n\n");
 }
 

@@ -1,3 +1,3 @@
-description: Says what a live cluster's migration had better do otherwise.
+description: Recommends improvements to a live cluster's migration.
 runtime: nodejs
 main: pack.cjs

@@ -1,12 +1,12 @@
 import { plannedReferenceFindings } from "../../analysis/planned/references.ts";
-import { refused } from "../planned.ts";
+import { awsViolations } from "../planned.ts";
 import type { Rule } from "../rule.ts";
 
 export const awsGroupReferences: Rule = {
   name: "aws-group-references",
-  demands: "A security group's rule names no group of another region.",
-  why: "AWS does not find it, though it exists (hashicorp/terraform-provider-aws#17537)",
-  repair: "name the other VPC's address range",
+  description: "A security group rule does not reference a group in another region.",
+  why: "AWS cannot find the group, although it exists (hashicorp/terraform-provider-aws#17537)",
+  repair: "allow the other VPC's CIDR instead",
   limits: "groups of other stacks",
-  stack: ({ resources }) => refused(resources, plannedReferenceFindings),
+  stack: ({ resources }) => awsViolations(resources, plannedReferenceFindings),
 };

@@ -1,13 +1,13 @@
 import { plannedRecordFindings } from "../../analysis/planned/records.ts";
-import { refused } from "../planned.ts";
+import { awsViolations } from "../planned.ts";
 import type { Rule } from "../rule.ts";
 
 export const awsRecords: Rule = {
   name: "aws-records",
-  demands: "No CNAME stands at the top of its zone or beside another record of its name.",
-  why: "Route 53 refuses it, and the old record may be gone by then (RFC 1034, 3.6.2)",
-  repair: "use an alias record there",
-  limits: "zones and records of other stacks: `migrate check apply` takes them from files",
+  description: "A CNAME is not at its zone's apex and does not share its name with another record.",
+  why: "Route 53 rejects the CNAME, and the old record may already be deleted (RFC 1034, 3.6.2)",
+  repair: "use an alias record instead",
+  limits: "zones and records of other stacks; `migrate check apply` reads them from files",
   stack: ({ resources }) =>
-    refused(resources, (planned) => plannedRecordFindings(planned, undefined).findings),
+    awsViolations(resources, (planned) => plannedRecordFindings(planned, undefined).findings),
 };

@@ -1,14 +1,14 @@
 import { plannedTargetFindings } from "../../analysis/planned/targets.ts";
-import { refused } from "../planned.ts";
+import { awsViolations } from "../planned.ts";
 import type { Rule } from "../rule.ts";
 
 export const awsTargets: Rule = {
   name: "aws-targets",
-  demands:
-    "Targets are in reach of their target group: instances in its VPC, addresses outside it with the zone `all`.",
-  why: "AWS refuses to register them, or the Auto Scaling group that would (kubernetes-sigs/aws-load-balancer-controller#2381)",
-  repair: "make a target group in the VPC of the targets",
-  limits: "groups, instances and subnets of other stacks: `migrate check apply` takes them from files",
+  description:
+    "Instance targets are in their target group's VPC, and IP targets outside that VPC use the zone `all`.",
+  why: "AWS refuses to register the targets or to attach their Auto Scaling group (kubernetes-sigs/aws-load-balancer-controller#2381)",
+  repair: "create a target group in the targets' VPC",
+  limits: "groups, instances and subnets of other stacks; `migrate check apply` reads them from files",
   stack: ({ resources }) =>
-    refused(resources, (planned) => plannedTargetFindings(planned, undefined).findings),
+    awsViolations(resources, (planned) => plannedTargetFindings(planned, undefined).findings),
 };

@@ -1,24 +1,30 @@
-import { commandsOf, isCheck, named, undecidedDocuments, type DocumentedCommand } from "../documents.ts";
+import {
+  commandsOf,
+  isCheck,
+  commandLabel,
+  undecidedDocuments,
+  type DocumentedCommand,
+} from "../documents.ts";
 import { violation, type Rule, type Verdict } from "../rule.ts";
 import type { StackView } from "../view.ts";
 
 export const batchAfterVerified: Rule = {
   name: "batch-after-verified",
-  demands: "Nodes of a canary or batch are upgraded after the check of the stage before it has passed.",
-  why: "a rollout that goes on over a failed stage takes the whole cluster down with it; and no kubelet may be newer than its API server (kubernetes.io, Version skew policy)",
-  repair: "put the check of the stage before it among the dependencies of this stage's gate",
+  description: "A canary or batch is upgraded only after the previous stage's check has passed.",
+  why: "continuing after a failed stage can take down the whole cluster, and no kubelet may be newer than its API server (kubernetes.io, Version skew policy)",
+  repair: "make this stage's gate depend on the previous stage's check",
   stack: (stack) => {
     const commands = commandsOf(stack);
     return [
       ...commands
         .filter(({ live, document }) => live && document.command === "upgrade-nodes")
-        .flatMap((command) => verified(stack, commands, command)),
+        .flatMap((command) => orderVerdicts(stack, commands, command)),
       ...undecidedDocuments(stack.resources),
     ];
   },
 };
 
-function verified(
+function orderVerdicts(
   stack: StackView,
   commands: readonly DocumentedCommand[],
   command: DocumentedCommand,
@@ -29,7 +35,7 @@ function verified(
     return [
       violation(
         resource,
-        `${named(command)} upgrades nodes in stage '${document.stage}', which is neither canary nor batch1, batch2, …: nothing says what comes before it`,
+        `${commandLabel(command)} upgrades nodes in stage '${document.stage}', which is neither canary nor batch1, batch2, …, so the previous stage is unknown`,
         "name the stages of a rollout canary, batch1, batch2, …",
       ),
     ];
@@ -38,22 +44,22 @@ function verified(
     return [
       violation(
         resource,
-        `${named(command)} upgrades kubelets, and no stage of this stack upgrades the control plane`,
-        "upgrade the control plane first, in a stage of its own",
+        `${commandLabel(command)} upgrades kubelets, but no stage of this stack upgrades the control plane`,
+        "upgrade the control plane first, in a separate stage",
       ),
     ];
   }
   return before
-    .filter((stage) => !checksOf(commands, stage).some((check) => stack.after(resource, check.resource)))
+    .filter((stage) => !checksOf(commands, stage).some((check) => stack.dependsOn(resource, check.resource)))
     .map((stage) =>
       violation(
         resource,
-        `${named(command)} does not come after the check of stage '${stage}', which goes before it`,
+        `${commandLabel(command)} does not depend on the check of the previous stage '${stage}'`,
       ),
     );
 }
 
-/** Null for a stage that is no part of a rollout. */
+/** Null if the stage is not part of a rollout. */
 function stagesBefore(commands: readonly DocumentedCommand[], stage: string): readonly string[] | null {
   if (stage === "canary") {
     return commands

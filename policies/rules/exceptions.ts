@@ -5,79 +5,82 @@ import type { StackView } from "../view.ts";
 const STACK = "pulumi:pulumi:Stack";
 const CONFIG = "cluster-migration:policies";
 
-/** What an exception may name, and what of it may have another level. */
-export interface Known {
+/** Mandatory rules can have exceptions; advice can have a configured level. */
+export interface KnownRules {
   readonly mandatory: readonly Rule[];
   readonly advice: readonly Rule[];
 }
 
-export function exceptionsInOrder({ mandatory, advice }: Known): Rule {
+export function exceptionsInOrder({ mandatory, advice }: KnownRules): Rule {
   const excusable = new Set(mandatory.map(({ name }) => name));
-  const movable = new Set(advice.map(({ name }) => name));
+  const configurable = new Set(advice.map(({ name }) => name));
   return {
     name: "exceptions-in-order",
-    demands: "Every exception names a mandatory rule, and has not ended.",
-    why: "an exception that nobody looks at again is a rule turned off",
-    repair: `remove it from ${CONFIG}.exceptions; or, where it is still needed, have somebody answer for a later day`,
+    description: "Every exception names a mandatory rule and has not expired.",
+    why: "an exception that is never reviewed turns the rule off",
+    repair: `remove it from ${CONFIG}.exceptions; if it is still needed, ask its owner to set a new date`,
     stack: (stack, { settings }) => [
       ...(settings.unreadable === null
         ? []
         : [
-            at(
+            stackViolation(
               stack,
-              `the settings of the policies cannot be read, and none of them counts: ${settings.unreadable}`,
+              `the policy settings cannot be read, so all of them are ignored: ${settings.unreadable}`,
               `correct ${CONFIG}`,
             ),
           ]),
       ...settings.exceptions.flatMap((one) => {
-        const wrong = excusable.has(one.rule)
+        const problem = excusable.has(one.rule)
           ? settings.problemOf(one)
-          : movable.has(one.rule)
-            ? "is for a rule that only advises"
-            : "names no rule of the pack";
-        return wrong === null ? [] : [at(stack, `${named(one)} ${wrong}: it does not count`)];
+          : configurable.has(one.rule)
+            ? "is for an advisory rule"
+            : "names an unknown rule";
+        return problem === null
+          ? []
+          : [stackViolation(stack, `${exceptionText(one)} ${problem}, so it is ignored`)];
       }),
       ...Object.keys(settings.levels)
-        .filter((rule) => !movable.has(rule))
+        .filter((rule) => !configurable.has(rule))
         .map((rule) =>
-          at(
+          stackViolation(
             stack,
             excusable.has(rule)
               ? `the rule '${rule}' is mandatory, whatever level the config gives it`
-              : `the config gives a level to '${rule}', which is no rule`,
-            `remove ${CONFIG}.levels.${rule}; a mandatory rule is bypassed by an exception for one resource`,
+              : `the config sets a level for the unknown rule '${rule}'`,
+            `remove ${CONFIG}.levels.${rule}; to bypass a mandatory rule, add an exception for one resource`,
           ),
         ),
     ],
   };
 }
 
-export function exceptionsInUse({ mandatory }: Known): Rule {
+export function exceptionsInUse({ mandatory }: KnownRules): Rule {
   const excusable = new Map(mandatory.map((rule) => [rule.name, rule]));
   return {
     name: "exceptions-in-use",
-    demands: "No rule is bypassed.",
-    why: "whoever reviews the preview answers for what its exceptions let pass",
-    repair: "correct what the rule complains about, then remove the exception",
-    stack: (stack, surroundings) => {
-      const { settings } = surroundings;
+    description: "No rule is bypassed.",
+    why: "the reviewer of a preview is responsible for the violations that its exceptions allow",
+    repair: "fix the violation, then remove the exception",
+    stack: (stack, context) => {
+      const { settings } = context;
       return settings.exceptions
         .filter((one) => settings.problemOf(one) === null)
         .flatMap((one) => {
           const rule = excusable.get(one.rule);
           if (rule === undefined) return [];
-          const broken = everyVerdict(rule, stack, surroundings)
+          const broken = everyVerdict(rule, stack, context)
             .filter((verdict) => verdict.kind === "violation")
-            .filter(({ urn }) => settings.excuse(one.rule, urn) === one);
-          if (broken.length === 0) return [at(stack, `${named(one)} lets nothing pass`, "remove it")];
-          return broken.map(({ urn, what }) => violation({ urn }, `${named(one)} lets pass: ${what}`));
+            .filter(({ urn }) => settings.exceptionFor(one.rule, urn) === one);
+          if (broken.length === 0)
+            return [stackViolation(stack, `${exceptionText(one)} is unused`, "remove it")];
+          return broken.map(({ urn, what }) => violation({ urn }, `${exceptionText(one)} allows: ${what}`));
         });
     },
   };
 }
 
-const named = ({ rule, resource, by, until, reason }: PolicyException): string =>
-  `the exception from '${rule}' for '${resource}' (until ${until}, ${by}: ${reason})`;
+const exceptionText = ({ rule, resource, by, until, reason }: PolicyException): string =>
+  `the exception to '${rule}' for '${resource}' (until ${until}, ${by}: ${reason})`;
 
-const at = (stack: StackView, what: string, repair?: string): Violation =>
+const stackViolation = (stack: StackView, what: string, repair?: string): Violation =>
   violation(stack.ofType(STACK)[0] ?? { urn: "" }, what, repair);

@@ -5,7 +5,7 @@ import {
   commandOf,
   commandsOf,
   isIrreversible,
-  named,
+  commandLabel,
   undecidedDocuments,
   type DocumentedCommand,
 } from "../documents.ts";
@@ -19,24 +19,24 @@ const Fresh = z.object({
 
 export const irreversibleNeedsSnapshot: Rule = {
   name: "irreversible-needs-snapshot",
-  demands: `What cannot be undone comes after a snapshot of its own stage, is bound to it, and takes none older than ${LONGEST_AGE_MINUTES} minutes.`,
+  description: `An irreversible command is bound to a snapshot taken earlier in its stage, and rejects a snapshot older than ${LONGEST_AGE_MINUTES} minutes.`,
   why: "the only way back from a Kubernetes upgrade is a restored etcd snapshot (kubernetes.io, Upgrading kubeadm clusters; etcd.io, Disaster recovery)",
   repair:
-    'take the snapshot in the same stage: `frame.command("snapshot", …)`, and hand its stdout on as `input`, with `fresh.maxAgeMinutes` in the spec',
+    'take the snapshot in the same stage with `frame.command("snapshot", …)`, pass its stdout as `input`, and set `fresh.maxAgeMinutes` in the spec',
   resource: (one) => {
     const command = commandOf(one);
-    return command === null || !command.live ? [] : byItself(command);
+    return command === null || !command.live ? [] : inputVerdicts(command);
   },
   stack: (stack) => {
     const commands = commandsOf(stack);
     return [
-      ...commands.filter(isIrreversible).flatMap((command) => inItsStack(stack, commands, command)),
+      ...commands.filter(isIrreversible).flatMap((command) => dependencyVerdicts(stack, commands, command)),
       ...undecidedDocuments(stack.resources),
     ];
   },
 };
 
-function byItself(command: DocumentedCommand): Verdict[] {
+function inputVerdicts(command: DocumentedCommand): Verdict[] {
   const { resource, document } = command;
   if (!isIrreversible(command)) return [];
   const verdicts: Verdict[] = [];
@@ -44,7 +44,7 @@ function byItself(command: DocumentedCommand): Verdict[] {
     verdicts.push(
       violation(
         resource,
-        `${named(command)} runs '${document.command}', which cannot be undone, but its document says \`irreversible: false\``,
+        `${commandLabel(command)} runs '${document.command}', which cannot be undone, but its document says \`irreversible: false\``,
         "declare it with `irreversible: true`",
       ),
     );
@@ -53,8 +53,8 @@ function byItself(command: DocumentedCommand): Verdict[] {
     verdicts.push(
       violation(
         resource,
-        `${named(command)} cannot be undone, and its spec does not limit the snapshot's age to ${LONGEST_AGE_MINUTES} minutes or less (fresh.maxAgeMinutes)`,
-        "set cluster-migration:upgrade.etcd.maxSnapshotAgeMinutes to " + `${LONGEST_AGE_MINUTES} or less`,
+        `${commandLabel(command)} cannot be undone, and its spec does not limit the snapshot's age to ${LONGEST_AGE_MINUTES} minutes or less (fresh.maxAgeMinutes)`,
+        `set cluster-migration:upgrade.etcd.maxSnapshotAgeMinutes to ${LONGEST_AGE_MINUTES} or less`,
       ),
     );
   }
@@ -62,14 +62,14 @@ function byItself(command: DocumentedCommand): Verdict[] {
     verdicts.push(
       violation(
         resource,
-        `${named(command)} cannot be undone, and no snapshot is handed to it (environment.${INPUT_VARIABLE})`,
+        `${commandLabel(command)} cannot be undone, and no snapshot is passed to it (environment.${INPUT_VARIABLE})`,
       ),
     );
   }
   return verdicts;
 }
 
-function inItsStack(
+function dependencyVerdicts(
   stack: StackView,
   commands: readonly DocumentedCommand[],
   command: DocumentedCommand,
@@ -77,13 +77,13 @@ function inItsStack(
   const { resource, document } = command;
   const snapshots = commands.filter((one) => one.live && one.document.command === "snapshot");
   const own = snapshots.filter(
-    (one) => one.document.stage === document.stage && stack.after(resource, one.resource),
+    (one) => one.document.stage === document.stage && stack.dependsOn(resource, one.resource),
   );
   if (own.length === 0) {
     return [
       violation(
         resource,
-        `${named(command)} cannot be undone, and depends on no 'snapshot' command of its stage '${document.stage}'`,
+        `${commandLabel(command)} cannot be undone, and depends on no 'snapshot' command of its stage '${document.stage}'`,
       ),
     ];
   }
@@ -92,7 +92,7 @@ function inItsStack(
   return [
     violation(
       resource,
-      `${named(command)} cannot be undone, and comes after ${own.map(named).join(", ")} without being bound to its output`,
+      `${commandLabel(command)} cannot be undone, and comes after ${own.map(commandLabel).join(", ")} without being bound to its output`,
     ),
   ];
 }

@@ -4,16 +4,21 @@ import { violation, type Rule } from "../rule.ts";
 
 export const noDeleteBeforeReplace: Rule = {
   name: "no-delete-before-replace",
-  demands: "Nothing that carries traffic or data is declared to be deleted before its replacement is made.",
-  why: "until the replacement works there is none, and where making it fails there stays none (pulumi/pulumi#16629, pulumi/pulumi#2167)",
+  description: "A resource that carries traffic or data does not set `deleteBeforeReplace`.",
+  why: "the resource is missing until its replacement works, and stays missing if the creation fails (pulumi/pulumi#16629, pulumi/pulumi#2167)",
   repair:
-    "leave `deleteBeforeReplace` out; declare the new one beside it under another name, move what uses it, and remove the old one in a later stage",
+    "remove `deleteBeforeReplace`; declare the new resource under another name, switch its users over, and remove the old one in a later stage",
   limits:
-    "what the engine deletes first by itself, because a name of its own is taken: that is in the preview's steps (`commands/review`, docs/ci.md)",
+    "resources that the engine deletes first because they have a fixed name; `commands/review` finds those in the preview's steps (docs/ci.md)",
   resource: (one) => {
     const loss = lossOf(one.type);
-    // A member of the control plane has a rule of its own: one-member-at-a-time.
+    // Control-plane members are covered by one-member-at-a-time.
     if (loss === null || !one.opts.deleteBeforeReplace || isMemberGroup(one)) return [];
-    return [violation(one, `${one.type} '${one.name}' has \`deleteBeforeReplace: true\`: with it ${loss}`)];
+    return [
+      violation(
+        one,
+        `${one.type} '${one.name}' has \`deleteBeforeReplace: true\`: if it is replaced, ${loss}`,
+      ),
+    ];
   },
 };

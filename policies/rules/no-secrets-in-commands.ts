@@ -8,7 +8,7 @@ import type { ResourceView } from "../view.ts";
 
 const TEXTS = ["create", "update", "delete", "stdin"] as const;
 
-/** ConnectionArgs of @pulumi/command 1.2; a proxy has the same, without a proxy of its own. */
+/** The fields of ConnectionArgs in @pulumi/command 1.2. A proxy has the same fields except `proxy`. */
 const CONNECTION: ReadonlySet<string> = new Set([
   "agentSocketPath",
   "dialErrorLimit",
@@ -29,55 +29,56 @@ const SILENT = { stdout: ["none", "stderr"], stderr: ["none", "stdout"] } as con
 
 export const noSecretsInCommands: Rule = {
   name: "no-secrets-in-commands",
-  demands:
-    "No Command carries a key, token or password in plain text, and none prints what it declares secret.",
-  why: "plain inputs and whatever a script prints stand in previews, logs and the state (pulumi/pulumi-command#773, #111, #260)",
+  description:
+    "No Command contains a key, token or password in plain text, or prints output that it declares secret.",
+  why: "plain inputs and script output appear in previews, logs and the state (pulumi/pulumi-command#773, #111, #260)",
   repair:
-    "hand it over as a secret (`config.requireSecret`, `pulumi.secret`), or let the script read it from a file or a secret store",
+    "pass the value as a secret (`config.requireSecret`, `pulumi.secret`), or read it in the script from a file or a secret store",
   limits:
-    "what the SDK itself makes secret looks secret to a policy: in Node.js the whole `connection` of a remote Command. And a provider that refuses a field may print it before any policy is asked",
+    "plain values that the SDK marks secret automatically, which in Node.js includes the whole `connection` of a remote Command. A provider that rejects a field may also print it before any policy runs",
   looksAtSecrets: true,
   resource: (one) => [
-    ...(isCommand(one) ? [...texts(one), ...environment(one), ...printed(one)] : []),
+    ...(isCommand(one) ? [...scriptVerdicts(one), ...environmentVerdicts(one), ...loggingVerdicts(one)] : []),
     ...(one.type.startsWith("command:remote:")
-      ? [...connection(one, ["connection"]), ...connection(one, ["connection", "proxy"])]
+      ? [...connectionVerdicts(one, ["connection"]), ...connectionVerdicts(one, ["connection", "proxy"])]
       : []),
   ],
 };
 
-function texts(one: ResourceView): Verdict[] {
-  return TEXTS.flatMap((property) => plainText(one, [property]));
+function scriptVerdicts(one: ResourceView): Verdict[] {
+  return TEXTS.flatMap((property) => textVerdicts(one, [property]));
 }
 
-function environment(one: ResourceView): Verdict[] {
+function environmentVerdicts(one: ResourceView): Verdict[] {
   const whole = read(one, "environment");
-  // Not even its names are known.
-  if (whole.state === "unknown" && whole.property === "environment") return plainText(one, ["environment"]);
+  // Even the variable names are unknown.
+  if (whole.state === "unknown" && whole.property === "environment")
+    return textVerdicts(one, ["environment"]);
   return (
     keysOf(one, "environment")
-      // Standard output of another command of this stack: it stands in the state already. Judged at `up`, when it is known.
+      // This is another command's stdout, which is already in the state. It is checked during `up`, once it is known.
       .filter((name) => name !== INPUT_VARIABLE || read(one, "environment", name).state === "known")
       .flatMap((name) => {
         const path = ["environment", name];
-        const found = plainText(one, path);
+        const found = textVerdicts(one, path);
         const reading = read(one, ...path);
         if (found.length > 0 || reading.state !== "known" || !secretName(name, reading.value)) return found;
-        return plain(one, path, "a secret, by its name,");
+        return requireSecret(one, path, "a secret, judging by its name,");
       })
   );
 }
 
-function plainText(one: ResourceView, path: readonly string[]): Verdict[] {
+function textVerdicts(one: ResourceView, path: readonly string[]): Verdict[] {
   const reading = read(one, ...path);
   if (reading.state === "absent") return [];
   if (one.secrets !== null && isSecret(one.secrets, path)) return [];
   if (reading.state === "unknown") return [undecided(one, reading.property)];
   const kind = typeof reading.value === "string" ? secretIn(reading.value) : null;
-  return kind === null ? [] : plain(one, path, kind);
+  return kind === null ? [] : requireSecret(one, path, kind);
 }
 
-/** The value itself is never told. */
-function plain(one: ResourceView, path: readonly string[], kind: string): Verdict[] {
+/** Reports a value that is not marked secret, without quoting it. */
+function requireSecret(one: ResourceView, path: readonly string[], kind: string): Verdict[] {
   const property = path.join(".");
   if (one.secrets === null)
     return [undecided(one, `${property} (looks like ${kind}: whether it is marked secret)`)];
@@ -85,7 +86,7 @@ function plain(one: ResourceView, path: readonly string[], kind: string): Verdic
   return [violation(one, `'${one.name}' has what looks like ${kind} in plain text in \`${property}\``)];
 }
 
-function connection(one: ResourceView, path: readonly string[]): Verdict[] {
+function connectionVerdicts(one: ResourceView, path: readonly string[]): Verdict[] {
   const property = path.join(".");
   const keys = keysOf(one, ...path);
   if (keys.length === 0) {
@@ -98,18 +99,18 @@ function connection(one: ResourceView, path: readonly string[]): Verdict[] {
       .map((key) =>
         violation(
           one,
-          `'${one.name}' has an unknown field \`${property}.${key}\`: the provider's complaint would print the whole connection, its key included`,
+          `'${one.name}' has an unknown field \`${property}.${key}\`: the provider's error would print the whole connection, including its key`,
           `remove \`${property}.${key}\`; the fields are ${[...CONNECTION].join(", ")}`,
         ),
       ),
     ...CREDENTIALS.filter((key) => keys.includes(key)).flatMap((key) =>
-      plain(one, [...path, key], `a credential`),
+      requireSecret(one, [...path, key], `a credential`),
     ),
   ];
 }
 
-/** Marked secret in the state, printed while it runs all the same. */
-function printed(one: ResourceView): Verdict[] {
+/** A stream that is secret in the state is still printed while the command runs. */
+function loggingVerdicts(one: ResourceView): Verdict[] {
   const secret = (["stdout", "stderr"] as const).filter((stream) =>
     one.opts.additionalSecretOutputs.includes(stream),
   );
@@ -122,7 +123,7 @@ function printed(one: ResourceView): Verdict[] {
     .map((stream) =>
       violation(
         one,
-        `'${one.name}' declares its ${stream} secret (additionalSecretOutputs), and prints it while it runs`,
+        `'${one.name}' declares its ${stream} secret (additionalSecretOutputs), but prints it while it runs`,
         'set `logging: "none"`',
       ),
     );

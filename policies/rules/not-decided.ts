@@ -1,25 +1,25 @@
+import { nameInUrn } from "../../analysis/support/urn.ts";
 import { everyVerdict, violation, type Rule } from "../rule.ts";
-import { nameOf } from "../settings.ts";
 
 /**
- * Fails a preview over what mandatory rules could not judge. A rule of its own, because the engine has one level for all that
- * a policy reports, and so that an exception lets the gap pass and not the rule.
+ * Fails a preview if a mandatory rule could not be decided. It is a separate rule because the engine has one level per
+ * policy, and so that an exception can allow the unknown value without disabling the undecided rule.
  */
 export function notDecided(rules: readonly Rule[]): Rule {
   return {
     name: "not-decided",
-    demands: "What a mandatory rule looks at is known.",
-    why: "a rule that was skipped is no rule that was kept (pulumi/pulumi-policy#258)",
+    description: "Every value that a mandatory rule needs is known.",
+    why: "a skipped rule has not passed (pulumi/pulumi-policy#258)",
     repair:
-      "feed it from config or from a document, which are known at preview; or let the preview pass with an exception for `not-decided`: the rule itself then judges at `up`, when the value is known",
-    stack: (stack, surroundings) =>
+      "take the value from config or a document, which are known at preview; or add an exception for `not-decided`, and the rule is decided during `up`, when the value is known",
+    stack: (stack, context) =>
       rules.flatMap((rule) =>
-        everyVerdict(rule, stack, surroundings)
+        everyVerdict(rule, stack, context)
           .filter((verdict) => verdict.kind === "undecided")
           .map(({ urn, property }) =>
             violation(
               { urn },
-              `not decided: ${rule.name} at '${nameOf(urn)}': \`${property}\` is not known yet`,
+              `not decided: ${rule.name} at '${nameInUrn(urn)}': \`${property}\` is not known yet`,
             ),
           ),
       ),

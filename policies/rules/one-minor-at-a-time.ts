@@ -1,24 +1,32 @@
 import { z } from "zod";
 import type { Finding } from "../../analysis/finding.ts";
+import { VERSION_UNREADABLE } from "../../analysis/versions/skew.ts";
 import { checkUpgradePath } from "../../analysis/versions/upgrade-path.ts";
 import { isPreRelease, readVersion } from "../../analysis/versions/versions.ts";
-import { commandsOf, demandsOf, named, undecidedDocuments, type DocumentedCommand } from "../documents.ts";
+import {
+  commandsOf,
+  requirementsOf,
+  commandLabel,
+  undecidedDocuments,
+  type DocumentedCommand,
+} from "../documents.ts";
 import { read } from "../reading.ts";
 import { undecided, violation, type Rule, type Verdict } from "../rule.ts";
 import type { ResourceView, StackView } from "../view.ts";
 
 export const oneMinorAtATime: Rule = {
   name: "one-minor-at-a-time",
-  demands:
-    "All commands have one target; it is a version, and one step from what the cluster ran when it was reviewed.",
-  why: "API servers never skip a minor and never go down (kubernetes/kubernetes#79704, kubernetes.io, Version skew policy)",
-  repair: "set cluster-migration:upgrade.target to a version one minor up, or to a later patch of the same",
+  description:
+    "All commands have the same valid target version, at most one minor above the version that was reviewed.",
+  why: "API servers cannot skip a minor version or be downgraded (kubernetes/kubernetes#79704, kubernetes.io, Version skew policy)",
+  repair:
+    "set cluster-migration:upgrade.target to the next minor version, or to a later patch of the current one",
   stack: (stack) => {
     const targets = targetsOf(stack);
-    const { facts, verdicts } = reviewed(stack, targets);
+    const { facts, verdicts } = reviewedFacts(stack, targets);
     return [
-      ...oneTarget(targets),
-      ...targets.filter(firstOfItsKind).flatMap((target) => pathVerdicts(target, facts)),
+      ...mismatchVerdicts(targets),
+      ...targets.filter(isFirstUse).flatMap((target) => pathVerdicts(target, facts)),
       ...verdicts,
       ...undecidedDocuments(stack.resources),
     ];
@@ -27,15 +35,15 @@ export const oneMinorAtATime: Rule = {
 
 export const targetIsARelease: Rule = {
   name: "target-is-a-release",
-  demands: "The target of an upgrade is a release.",
-  why: "alpha, beta and rc versions get no fixes and no supported way to the release that follows (kubernetes.io, Releases)",
-  repair: "name a release for a live cluster",
+  description: "The target of an upgrade is a release.",
+  why: "alpha, beta and rc versions get no fixes and have no supported upgrade to the next release (kubernetes.io, Releases)",
+  repair: "use a released version for a live cluster",
   stack: (stack) =>
     targetsOf(stack)
-      .filter(firstOfItsKind)
+      .filter(isFirstUse)
       .filter(({ target }) => readVersion(target).ok && isPreRelease(target))
       .map(({ target, command }) =>
-        violation(command.resource, `${named(command)}: the target ${target} is a pre-release`),
+        violation(command.resource, `${commandLabel(command)}: the target ${target} is a pre-release`),
       ),
 };
 
@@ -44,31 +52,34 @@ interface Target {
   readonly command: DocumentedCommand;
 }
 
-/** The targets of what runs now: commands of earlier stages may have had an earlier patch. */
+/** Only live commands count, because earlier stages may have targeted an earlier patch. */
 function targetsOf(stack: StackView): readonly Target[] {
   return commandsOf(stack)
     .filter(({ live }) => live)
     .flatMap((command) =>
       [
         command.document.spec["target"],
-        ...demandsOf(command).flatMap((demand) => [demand.with["target"], demand.with["version"]]),
+        ...requirementsOf(command).flatMap((requirement) => [
+          requirement.with["target"],
+          requirement.with["version"],
+        ]),
       ]
         .filter((target) => typeof target === "string")
         .map((target) => ({ target, command })),
     );
 }
 
-const firstOfItsKind = ({ target }: Target, index: number, all: readonly Target[]): boolean =>
+const isFirstUse = ({ target }: Target, index: number, all: readonly Target[]): boolean =>
   all.findIndex((other) => other.target === target) === index;
 
-function oneTarget(targets: readonly Target[]): Verdict[] {
-  const [first, ...others] = targets.filter(firstOfItsKind);
+function mismatchVerdicts(targets: readonly Target[]): Verdict[] {
+  const [first, ...others] = targets.filter(isFirstUse);
   if (first === undefined) return [];
   return others.map(({ target, command }) =>
     violation(
       command.resource,
-      `${named(command)} is for ${target}, while ${named(first.command)} is for ${first.target}`,
-      "one target for the whole plan: cluster-migration:upgrade.target",
+      `${commandLabel(command)} is for ${target}, while ${commandLabel(first.command)} is for ${first.target}`,
+      "use one target for the whole plan: cluster-migration:upgrade.target",
     ),
   );
 }
@@ -76,7 +87,7 @@ function oneTarget(targets: readonly Target[]): Verdict[] {
 function pathVerdicts({ target, command }: Target, facts: Facts | null): Verdict[] {
   const findings: readonly Finding[] =
     facts === null
-      ? // Without the cluster's own version: can it be read at all?
+      ? // Without the cluster's version, only the target's syntax can be checked.
         checkUpgradePath({ current: target, target })
       : checkUpgradePath({
           current: facts.serverVersion,
@@ -85,19 +96,21 @@ function pathVerdicts({ target, command }: Target, facts: Facts | null): Verdict
         });
   return findings
     .filter(
-      ({ severity, code }) => severity === "refuse" && !(facts === null && code !== "VERSION-UNREADABLE"),
+      ({ severity, code }) => severity === "refuse" && (facts !== null || code === VERSION_UNREADABLE.code),
     )
-    .map((finding) => violation(command.resource, `${named(command)}: ${finding.message}`, finding.repair));
+    .map((finding) =>
+      violation(command.resource, `${commandLabel(command)}: ${finding.message}`, finding.repair),
+    );
 }
 
-/** What the inventory saw: an output of the stack. */
+/** The stack output in which the inventory records the versions. */
 const Facts = z.object({
   serverVersion: z.string(),
   nodes: z.array(z.object({ name: z.string(), kubeletVersion: z.string() })),
 });
 type Facts = z.output<typeof Facts>;
 
-function reviewed(
+function reviewedFacts(
   stack: StackView,
   targets: readonly Target[],
 ): { facts: Facts | null; verdicts: Verdict[] } {

@@ -3,8 +3,8 @@ import { undecided, violation, type Rule } from "../rule.ts";
 
 export const providerHasIdentity: Rule = {
   name: "provider-has-identity",
-  demands: "Every Kubernetes provider says which cluster it is for by a name, not by an address.",
-  why: "else another endpoint counts as another cluster, and all that stands on it is replaced (pulumi-kubernetes, Provider: clusterIdentifier)",
+  description: "Every Kubernetes provider identifies its cluster by name instead of by address.",
+  why: "a new endpoint otherwise counts as a new cluster, and all its resources are replaced (pulumi-kubernetes, Provider: clusterIdentifier)",
   repair: "set `clusterIdentifier` on the provider, and never change it",
   resource: (one) => {
     if (one.type !== "pulumi:providers:kubernetes") return [];

@@ -1,6 +1,7 @@
 import { compareNames, STAGE_LABEL } from "../../analysis/artefacts/rollout.ts";
 import { RECORD, StageRecord } from "../../analysis/documents/record.ts";
-import { lastStages } from "../../analysis/stage-traits.ts";
+import { parseJsonAs } from "../../analysis/support/json.ts";
+import { lastStages } from "../../plans/outline.ts";
 import { commandsOf, isCheck } from "../documents.ts";
 import { readText } from "../reading.ts";
 import { recordsOf } from "../record.ts";
@@ -11,9 +12,10 @@ const UNKNOWN = Symbol("unknown");
 
 export const recordIsProtected: Rule = {
   name: "record-is-protected",
-  demands: "Between the first and the last stage of a plan its record is protected.",
-  why: "`pulumi destroy` half-way would leave the cluster between two stages, with nothing to tell where (pulumi.com, resource option protect)",
-  repair: "set `protect: true` on the record; to end the plan, go on to its last stage or back to its first",
+  description: "The stage record is protected between a plan's first and last stage.",
+  why: "`pulumi destroy` in the middle of a plan would leave the cluster with no record of its stage (pulumi.com, resource option protect)",
+  repair:
+    "set `protect: true` on the record; to end the plan, continue to its last stage or go back to its first",
   stack: (stack) =>
     recordsOf(stack)
       .filter((one) => !one.opts.protect)
@@ -21,7 +23,7 @@ export const recordIsProtected: Rule = {
         const { text, ...reading } = readText(one, "data", RECORD.key);
         if (text === null)
           return [undecided(one, reading.state === "unknown" ? reading.property : "data.record")];
-        const record = parse(text);
+        const record = parseJsonAs(StageRecord, text);
         if (record === null) return [undecided(one, "data.record")];
         if (isFirst(stack, record.stage) || lastStages(record.plan).includes(record.stage)) return [];
         const last = lastStage(stack, record.plan);
@@ -37,14 +39,6 @@ export const recordIsProtected: Rule = {
       }),
 };
 
-function parse(text: string): StageRecord | null {
-  try {
-    return StageRecord.safeParse(JSON.parse(text)).data ?? null;
-  } catch {
-    return null;
-  }
-}
-
 /** Every stage up to the present one has a check in the stack. */
 function isFirst(stack: StackView, stage: string): boolean {
   return commandsOf(stack)
@@ -52,7 +46,7 @@ function isFirst(stack: StackView, stage: string): boolean {
     .every(({ document }) => document.stage === stage);
 }
 
-/** As far as a stack shows it: the last batch on the labels of the nodes. Null: the stack has not come to that yet. */
+/** Plan `upgrade` ends with the last batch in the nodes' labels. Null if the stack has not labelled them yet. */
 function lastStage(stack: StackView, plan: string): string | typeof UNKNOWN | null {
   if (plan !== "upgrade") return lastStages(plan).at(-1) ?? UNKNOWN;
   const stages: string[] = [];

@@ -1,20 +1,21 @@
 import { compareVersions, readVersion } from "../../analysis/versions/versions.ts";
-import { isRecord, read, readText } from "../reading.ts";
+import { isObject } from "../../analysis/support/json.ts";
+import { read, readText } from "../reading.ts";
 import { violation, type Rule } from "../rule.ts";
 import type { ResourceView, StackView } from "../view.ts";
 
-/** From these releases of the provider on it no longer waits for such a Service (changelog of pulumi-kubernetes). */
+/** The provider releases that stopped waiting for each kind of Service (changelog of pulumi-kubernetes). */
 const FIXED = { headless: "3.30.0", empty: "4.17.0" } as const;
 
 const WORKLOADS = new Set(["Deployment", "StatefulSet", "DaemonSet", "ReplicaSet", "Job"]);
 
 export const serviceWaits: Rule = {
   name: "service-waits",
-  demands: "No Service keeps `pulumi up` waiting for pods that come later, or never.",
-  why: "older providers wait for endpoints until the time is up, and an interrupt leaves pending operations (pulumi/pulumi-kubernetes#1974, #799)",
+  description: "No Service keeps `pulumi up` waiting for pods that are created later or not at all.",
+  why: "older providers wait for endpoints until they time out, and an interrupt leaves pending operations (pulumi/pulumi-kubernetes#1974, #799)",
   repair:
-    'take a later @pulumi/kubernetes; or set the annotation `pulumi.com/skipAwait: "true"`, or `customTimeouts`',
-  limits: "pods of the cluster that the stack does not declare",
+    'upgrade @pulumi/kubernetes, set the annotation `pulumi.com/skipAwait: "true"`, or set `customTimeouts`',
+  limits: "pods that the stack does not declare",
   stack: (stack) => {
     const version = oldestProvider(stack);
     return stack
@@ -25,7 +26,7 @@ export const serviceWaits: Rule = {
         if (wait === null || (version !== null && compareVersions(version, FIXED[wait.fixed]) >= 0))
           return [];
         const by = version === null ? "a provider of unknown version" : `the provider ${version}`;
-        return [violation(one, `${by} may wait for Service '${one.name}' until its time is up: ${wait.why}`)];
+        return [violation(one, `${by} may wait for Service '${one.name}' until it times out: ${wait.why}`)];
       });
   },
 };
@@ -39,21 +40,21 @@ function waitsFor(
   if (readText(service, "spec", "clusterIP").text === "None")
     return selector.state === "absent"
       ? null
-      : { why: "it is headless, for pods that come after it", fixed: "headless" };
+      : { why: "it is headless, and its pods are created after it", fixed: "headless" };
   if (selector.state === "unknown") return null;
-  const wanted = selector.state === "known" && isRecord(selector.value) ? selector.value : {};
+  const wanted = selector.state === "known" && isObject(selector.value) ? selector.value : {};
   if (Object.keys(wanted).length === 0) return { why: "it selects no pods", fixed: "empty" };
   const selected = stack.resources.filter(
-    (one) => WORKLOADS.has(one.type.split(":").at(-1) ?? "") && has(one, wanted),
+    (one) => WORKLOADS.has(one.type.split(":").at(-1) ?? "") && hasPodLabels(one, wanted),
   );
-  return selected.some((one) => !stack.after(one, service))
+  return selected.some((one) => !stack.dependsOn(one, service))
     ? null
-    : { why: "no pod that it selects is declared to come before it", fixed: "empty" };
+    : { why: "no pod that it selects is created before it", fixed: "empty" };
 }
 
-function has(workload: ResourceView, wanted: Readonly<Record<string, unknown>>): boolean {
+function hasPodLabels(workload: ResourceView, wanted: Readonly<Record<string, unknown>>): boolean {
   const labels = read(workload, "spec", "template", "metadata", "labels");
-  if (labels.state !== "known" || !isRecord(labels.value)) return labels.state === "unknown";
+  if (labels.state !== "known" || !isObject(labels.value)) return labels.state === "unknown";
   const own = labels.value;
   return Object.entries(wanted).every(([key, value]) => own[key] === value);
 }
@@ -63,12 +64,12 @@ function skipsWait(one: ResourceView): boolean {
   return (
     annotations.state === "unknown" ||
     (annotations.state === "known" &&
-      isRecord(annotations.value) &&
+      isObject(annotations.value) &&
       annotations.value["pulumi.com/skipAwait"] === "true")
   );
 }
 
-/** Null: one of them does not say. */
+/** Null if any provider's version is unknown. */
 function oldestProvider(stack: StackView): string | null {
   const versions = stack
     .ofType("pulumi:providers:kubernetes")

@@ -40,12 +40,12 @@ describe("versions.json (U1)", () => {
     [
       "a node too many",
       { ...live, nodes: { ...live.nodes, "lab-node-3": "v1.34.4" } },
-      "nodes.lab-node-3 is no node of the cluster",
+      "nodes.lab-node-3 is not a node of the cluster",
     ],
     [
       "a version that is not the kubelet's",
       { ...live, nodes: { ...live.nodes, "lab-node-2": "v1.34.3" } },
-      'nodes.lab-node-2 is "v1.34.3", its kubelet runs v1.34.4',
+      'nodes.lab-node-2 is "v1.34.3", but its kubelet runs v1.34.4',
     ],
     ["a server without its v", { ...live, server: "1.34.4" }, 'server is "1.34.4"'],
     ["a server without its patch", { ...live, server: "v1.34" }, 'server is "v1.34"'],
@@ -57,9 +57,9 @@ describe("versions.json (U1)", () => {
     expect(check(document)).toContain(message);
   });
 
-  test("what is no JSON is found", () => {
-    expect(messages(checkVersionsFile("{server: v1.34.4}", live))).toContain("is no JSON");
-    expect(messages(checkVersionsFile("", live))).toContain("is no JSON");
+  test("what is not valid JSON is found", () => {
+    expect(messages(checkVersionsFile("{server: v1.34.4}", live))).toContain("is not valid JSON");
+    expect(messages(checkVersionsFile("", live))).toContain("is not valid JSON");
   });
 });
 
@@ -121,7 +121,7 @@ describe("cordon-note.txt (U2)", () => {
     ["", "0 lines"],
     ["\n \n", "0 lines"],
     ["cordon leaves running pods alone\nreally", "2 lines"],
-    ["running pods are not touched", "about cordon"],
+    ["running pods are not touched", "does not mention cordon"],
     ["cordon closes the node", "running pods are left alone"],
     ["cordon evicts running pods", "running pods are left alone"],
   ])("%j is found", (text, message) => {
@@ -232,6 +232,6 @@ describe("rollout.json (U8)", () => {
     expect(messages(checkRolloutFile(JSON.stringify(broken), nodes))).toBe(
       "rollout.json lab-node-2 is in no stage and would stay at its old version",
     );
-    expect(messages(checkRolloutFile("stages: []", nodes))).toContain("is no JSON");
+    expect(messages(checkRolloutFile("stages: []", nodes))).toContain("is not valid JSON");
   });
 });

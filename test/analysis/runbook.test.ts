@@ -68,7 +68,7 @@ describe("the rendered runbook", () => {
     const one = nodes.slice(0, 1);
     const small = renderRunbook({ ...facts, nodes: one, rollout: planRollout(one) });
     expect(checkRunbook(small, { nodes: ["lab-node-0"], target: "1.35.4" })).toEqual([]);
-    expect(small).toContain("There is no other in this cluster.");
+    expect(small).toContain("This cluster has no other control-plane node.");
   });
 
   test("other control-plane nodes are named in order", () => {
@@ -164,7 +164,7 @@ describe("checkRunbook", () => {
     ["uncordon before drain", swap("kubectl drain", "kubectl uncordon"), ["RUNBOOK-ORDER"]],
     [
       "drain in the opening",
-      text.replace("## Where it stands", "## Where it stands, and what to drain"),
+      text.replace("## Current state", "## Current state, and what to drain"),
       ["RUNBOOK-ORDER"],
     ],
     ["no snapshot", text.replaceAll(/^.*etcd.*$/gm, ""), ["RUNBOOK-STEP"]],

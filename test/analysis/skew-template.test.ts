@@ -66,27 +66,27 @@ describe("filling the template", () => {
     };
     const found = problems(wrong);
     expect(found).toHaveLength(7);
-    expect(found[0]).toContain('answer is no known key (did you mean "answers"?)');
+    expect(found[0]).toContain('answer is not a known key (did you mean "answers"?)');
     expect(found[1]).toContain(
       'apiserver 1.3 is a number: YAML reads an unquoted 1.30 as 1.3; write the version in quotes, e.g. "1.30"',
     );
     expect(found.filter((text) => text.includes("is missing"))).toHaveLength(4);
-    expect(found.at(-1)).toContain('answers.max_kubelt is no known key (did you mean "max_kubelet"?)');
+    expect(found.at(-1)).toContain('answers.max_kubelt is not a known key (did you mean "max_kubelet"?)');
   });
 
   test.each<[string, unknown, string]>([
-    ["no mapping", "1.34", "is no mapping"],
-    ["an empty file", null, "is no mapping"],
+    ["no mapping", "1.34", "is not a mapping"],
+    ["an empty file", null, "is not a mapping"],
     ["no apiserver", { answers }, "apiserver is missing"],
     ["no answers", { apiserver: "1.34" }, "answers is missing"],
-    ["answers as a list", { apiserver: "1.34", answers: [] }, "answers is no mapping"],
+    ["answers as a list", { apiserver: "1.34", answers: [] }, "answers is not a mapping"],
     ["an empty list of versions", { apiserver: [], answers }, "apiserver is an empty list"],
     ["no version", { apiserver: "newest", answers }, "is not a Kubernetes version"],
     ["versions two minors apart", { apiserver: ["1.32", "1.34"], answers }, "more than one minor apart"],
     [
       "a wrong answer",
       { apiserver: "1.34", answers: { ...answers, max_kubectl: "1.34" } },
-      'answers.max_kubectl is answered already, with "1.34", where "1.35" is right',
+      'answers.max_kubectl is already answered with "1.34", but the correct answer is "1.35"',
     ],
   ])("%s is refused", (_name, value, message) => {
     expect(problems(value).join("\n")).toContain(message);
@@ -111,7 +111,7 @@ describe("checking a filled document", () => {
     const document: unknown = parse('apiserver: "1.29"\nanswers: {next_upgrade_target: 1.30}');
     expect(checkSkewDocument(document).at(-1)).toMatchObject({
       message: "is 1.3",
-      repair: 'write "1.30"; in quotes, since YAML makes 1.30 a 1.3',
+      repair: 'write "1.30"; in quotes, because YAML reads 1.30 as 1.3',
     });
   });
 

@@ -99,12 +99,12 @@ it("previews with both packs, finds nothing, and applies the plan: stage by stag
     await bench.setStage(stage);
     const preview = await job("preview");
     expect(preview.steps, preview.output).toEqual({ Preview: 0, Judge: 0 });
-    expect(preview.output).toMatch(/^::warning title=exceptions-in-use%3A .*'nobody' .*lets nothing pass/m);
+    expect(preview.output).toMatch(/^::warning title=exceptions-in-use%3A .*'nobody' .*is unused/m);
     const up = await job("up");
     expect(up.steps, up.output).toEqual({ Up: 0 });
     expect((await record(bench))?.stage).toBe(stage);
   }
-  expect(await summary()).toContain("nothing speaks against it");
+  expect(await summary()).toContain("no blocking findings");
 });
 
 it("refuses to apply a plan after the config was changed", async () => {
@@ -125,5 +125,5 @@ it("fails over a stage that may not come yet, and annotates why", async () => {
   expect(steps["Preview"]).not.toBe(0);
   expect(steps["Judge"]).toBe(1);
   expect(output).toMatch(/^::error title=ENGINE-ERROR%3A /m);
-  expect(await summary()).toContain("against it");
+  expect(await summary()).toMatch(/\d blocking finding/);
 });

@@ -38,7 +38,7 @@ describe("aws-names", () => {
 
   test("refuses one name for two, and tells it of the first", () => {
     const two = ["one", "two"].map((name) => made(GROUP, name, { name: "ingress" }));
-    expect(said(...two)).toEqual([expect.stringMatching(/^aws-names one: .*there 2 times/)]);
+    expect(said(...two)).toEqual([expect.stringMatching(/^aws-names one: .*used 2 times/)]);
   });
 
   test("lets pass what fits, and what is made of names that are not known yet", () => {
@@ -126,7 +126,7 @@ test("aws-records: a CNAME may have a name that the private zone of the same nam
     made(RECORD, type, { zoneId: UNKNOWN, name: "api", type, records: ["192.0.2.1"] }, zone);
   expect(said(open, inner, record(open, "CNAME"), record(inner, "A"))).toEqual([]);
   expect(said(open, inner, record(open, "CNAME"), record(open, "A"))).toEqual([
-    expect.stringMatching(/^aws-records CNAME: .*beside A/),
+    expect.stringMatching(/^aws-records CNAME: .*next to records of type A/),
   ]);
 });
 

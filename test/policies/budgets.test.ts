@@ -33,7 +33,7 @@ describe("a budget that never allows an eviction is refused, its workload and th
     const [only, ...more] = found([deployment(1), budget({ minAvailable: 1 })]);
     expect(more).toEqual([]);
     expect(only).toContain(
-      "drain-needs-budget web-pdb: PodDisruptionBudget shop/web-pdb: minAvailable: 1 wants 1 healthy of 1",
+      "drain-needs-budget web-pdb: PodDisruptionBudget shop/web-pdb: minAvailable: 1 needs 1 of the 1 pods of Deployment web to be healthy",
     );
     expect(only).toContain("raise the replicas of Deployment web to 2, or set maxUnavailable: 1");
   });
@@ -113,7 +113,7 @@ describe("a budget that protects little gets advice", () => {
     const views = [deployment(1), budget({ maxUnavailable: 1 })];
     expect(found(views)).toEqual([]);
     expect(found(views, "advisory")[0]).toMatch(
-      /^budget-protects web-pdb: .*a gap until a substitute is Ready/,
+      /^budget-protects web-pdb: .*a gap until a replacement pod is Ready/,
     );
   });
 

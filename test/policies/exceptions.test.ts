@@ -64,8 +64,8 @@ describe("an exception", () => {
     expect(await said(undefined, legacy)).toEqual([BROKEN]);
     for (const resource of ["legacy", legacy.urn]) {
       expect(await said({ exceptions: [exception({ resource })] }, legacy)).toEqual([
-        `advisory exceptions-in-use: the exception from 'no-reversing-delete' for '${resource}' (until 2026-06-15, ` +
-          "platform team: it only writes a log line) lets pass: Command 'legacy' has a `delete` script, which a replacement " +
+        `advisory exceptions-in-use: the exception to 'no-reversing-delete' for '${resource}' (until 2026-06-15, ` +
+          "platform team: it only writes a log line) allows: Command 'legacy' has a `delete` script, which a replacement " +
           "runs after the new `create`",
       ]);
     }
@@ -77,16 +77,16 @@ describe("an exception", () => {
     expect(found.filter((one) => one.startsWith("mandatory"))).toEqual([BROKEN.replace("legacy", "other")]);
     const elsewhere = await said({ exceptions: [exception({ rule: "no-empty-barrier" })] }, legacy);
     expect(elsewhere).toContain(BROKEN);
-    expect(elsewhere.at(-1)).toContain("lets nothing pass");
+    expect(elsewhere.at(-1)).toContain("is unused");
   });
 
   test.each([
-    ["that has ended", { until: "2026-06-14" }, "ended on 2026-06-14: it does not count"],
-    ["without a near end", { until: "2027-01-01" }, "more than 180 days from now: it does not count"],
-    ["from no rule", { rule: "no-such-rule" }, "names no rule of the pack"],
-    ["from advice", { rule: "budget-protects" }, "is for a rule that only advises"],
-    ["from the rule on exceptions", { rule: "exceptions-in-order" }, "names no rule of the pack"],
-  ])("%s fails the preview, and lets nothing pass", async (_, changes, why) => {
+    ["that has ended", { until: "2026-06-14" }, "expired on 2026-06-14, so it is ignored"],
+    ["without a near end", { until: "2027-01-01" }, "more than 180 days from now, so it is ignored"],
+    ["from no rule", { rule: "no-such-rule" }, "names an unknown rule"],
+    ["from advice", { rule: "budget-protects" }, "is for an advisory rule"],
+    ["from the rule on exceptions", { rule: "exceptions-in-order" }, "names an unknown rule"],
+  ])("%s fails the preview, and is unused", async (_, changes, why) => {
     const found = await said({ exceptions: [exception(changes)] }, legacy);
     expect(found).toContain(BROKEN);
     expect(found.filter((one) => one.includes("exceptions-in-order"))).toEqual([

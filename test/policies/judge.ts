@@ -1,6 +1,6 @@
 /** Runs rules over views as the engine would, and mutates a compliant program one fault at a time. */
 import { PACKS } from "../../policies/packs.ts";
-import { messageOf, type Rule, type Surroundings } from "../../policies/rule.ts";
+import { messageOf, type Rule, type RuleContext } from "../../policies/rule.ts";
 import { Settings } from "../../policies/settings.ts";
 import { StackView, type ResourceView } from "../../policies/view.ts";
 import { raw, resource } from "./program.ts";
@@ -28,7 +28,7 @@ const notDecided = ruleNamed("not-decided");
 export function reports(
   views: readonly ResourceView[],
   level: "mandatory" | "advisory" = "mandatory",
-  env: Surroundings["env"] = {},
+  env: RuleContext["env"] = {},
 ): Report[] {
   return MEMBERS.filter((member) => member.level === level && member.rule !== notDecided).flatMap(
     ({ rule }) => reportsOf(rule, views, env),
@@ -43,7 +43,7 @@ export function undecided(views: readonly ResourceView[]): string[] {
 export function reportsOf(
   rule: Rule,
   views: readonly ResourceView[],
-  env: Surroundings["env"] = {},
+  env: RuleContext["env"] = {},
 ): Report[] {
   const verdicts = [
     ...views.flatMap((one) => rule.resource?.(one, { env, settings }) ?? []),

@@ -50,10 +50,7 @@ test("one that moved in an earlier stage is history", () => {
 
 test("two in one update", () => {
   expect(judge(a, b, group("a", a), group("b", b))).toEqual([
-    [
-      "release-b",
-      "command 'release-a' and command 'release-b' take 2 members off their machines in one update",
-    ],
+    ["release-b", "command 'release-a' and command 'release-b' release 2 members in one update"],
   ]);
 });
 
@@ -61,7 +58,7 @@ test("a group that does not wait", () => {
   expect(judge(a, group("a"))).toEqual([
     [
       "member-a-group",
-      "group 'member-a-group' does not wait for command 'release-a': it may end its machine while the others need it",
+      "group 'member-a-group' does not wait for command 'release-a', so it may terminate a machine that the other members need",
     ],
   ]);
 });

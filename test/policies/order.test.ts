@@ -53,12 +53,12 @@ describe("irreversible-needs-snapshot", () => {
     ]);
   });
 
-  test("nothing is handed to it", () => {
+  test("nothing is passed to it", () => {
     const bare = change(canary, "canary-upgrade-nodes", (one) => ({
       props: { stdin: one.props["stdin"], triggers: one.props["triggers"] },
     }));
     expect(reports(bare)[0]?.message).toContain(
-      "no snapshot is handed to it (environment.CLUSTER_MIGRATION_INPUT)",
+      "no snapshot is passed to it (environment.CLUSTER_MIGRATION_INPUT)",
     );
   });
 
@@ -117,7 +117,7 @@ describe("work-after-gate", () => {
     const found = reports(cut(drain, "drain-drain", /^record-configmap$/));
     expect(found.map(({ rule, at }) => [rule, at])).toEqual([["work-after-gate", "drain-drain"]]);
     expect(found[0]?.message).toContain(
-      "before the stage is on record (ConfigMap kube-system/cluster-migration)",
+      "before the stage is recorded (ConfigMap kube-system/cluster-migration)",
     );
   });
 
@@ -188,7 +188,7 @@ describe("drain-needs-budget", () => {
   test("neither a gate that asks nor a budget", () => {
     const found = reports(ungated.filter(({ name }) => name !== "drill-budget"));
     expect(found.map(({ rule, at }) => [rule, at])).toEqual([["drain-needs-budget", "drain-drain"]]);
-    expect(found[0]?.message).toContain("the stack has no PodDisruptionBudget over what it drains");
+    expect(found[0]?.message).toContain("the stack has no PodDisruptionBudget for their pods");
   });
 
   test.each([
@@ -205,7 +205,7 @@ describe("drain-needs-budget", () => {
   test("a budget that the drain does not wait for", () => {
     const beside = cut(cut(ungated, "budget-check", /^drill-/), "cordon-gate", /^budget-check$/);
     expect(reports(beside)[0]?.message).toContain(
-      "it does not come after PodDisruptionBudget ops-upgrade/web-pdb",
+      "it does not depend on PodDisruptionBudget ops-upgrade/web-pdb",
     );
   });
 
@@ -249,7 +249,7 @@ describe("one-canary", () => {
 
   test("no canary before the batches", () => {
     const without = batch2.filter(({ name }) => name !== "canary-upgrade-nodes");
-    expect(found(without)[0]).toContain('is "batch1" where "canary" is due');
+    expect(found(without)[0]).toContain('is "batch1" instead of "canary"');
   });
 
   test("a rollout, about to be written down, that leaves a node out", async () => {
@@ -273,7 +273,7 @@ describe("batch-after-verified", () => {
     expect(found.map(({ rule, at }) => [rule, at])).toEqual([
       ["batch-after-verified", "batch2-upgrade-nodes"],
     ]);
-    expect(found[0]?.message).toContain("does not come after the check of stage 'batch1'");
+    expect(found[0]?.message).toContain("does not depend on the check of the previous stage 'batch1'");
   });
 
   test("a canary that does not wait for the control plane, or for a part of it", async () => {

@@ -1,9 +1,8 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { lastStages } from "../../analysis/stage-traits.ts";
-import { COMMANDS } from "../../commands/registry.ts";
-import { traitsOf } from "../../commands/traits.ts";
+import { lastStages } from "../../plans/outline.ts";
+import { COMMANDS, traitsOf } from "../../commands/registry.ts";
 import { catalogue } from "../../policies/catalogue.ts";
 import { PACKS } from "../../policies/packs.ts";
 import { exampleStages } from "../docs/stage-reference.ts";
@@ -51,7 +50,7 @@ describe("the packs", () => {
     "$name says what, why and what to do, and judges",
     (rule) => {
       expect(rule.name).toMatch(/^[a-z]+(-[a-z]+)+$/);
-      expect(rule.demands).toMatch(/^[A-Z].*\.$/);
+      expect(rule.description).toMatch(/^[A-Z].*\.$/);
       for (const words of [rule.why, rule.repair]) expect(words).toMatch(/[^.\s]$/);
       expect(rule.resource ?? rule.stack).toBeDefined();
     },
@@ -72,15 +71,11 @@ describe("the packs", () => {
 });
 
 describe("what policies say of commands", () => {
-  test.each(Object.entries(COMMANDS))(
-    "the traits of %s agree with its definition",
-    (name, { mutates, endsNodes }) => {
-      const { effect, irreversibleIf, drains } = traitsOf(name);
-      expect(effect === "changes" || effect === "irreversible").toBe(mutates);
-      if (drains !== null) expect(mutates).toBe(true);
-      if (endsNodes === true) expect(effect === "irreversible" || irreversibleIf !== undefined).toBe(true);
-    },
-  );
+  test.each(Object.entries(COMMANDS))("the traits of %s are consistent", (name, { endsNodes }) => {
+    const { effect, irreversibleIf, drains } = traitsOf(name);
+    if (drains !== undefined) expect(["changes", "irreversible"]).toContain(effect);
+    if (endsNodes === true) expect(effect === "irreversible" || irreversibleIf !== undefined).toBe(true);
+  });
 });
 
 test("the last stages of plans, as policies know them, are the plans' own", () => {

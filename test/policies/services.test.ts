@@ -68,7 +68,7 @@ describe("no-delete-before-replace", () => {
     "%s",
     (type) => {
       expect(reports([declared(type, true)])[0]?.message).toContain(
-        "has `deleteBeforeReplace: true`: with it",
+        "has `deleteBeforeReplace: true`: if it is replaced,",
       );
       expect(reports([declared(type, false)])).toEqual([]);
     },

@@ -57,8 +57,8 @@ describe("documents", () => {
   test("one that cannot be read is a fault, unless it ran long ago", async () => {
     const views = await program("canary");
     const garbled = change(views, "canary-snapshot", (one) => ({ props: { ...one.props, stdin: "{}" } }));
-    expect(reports(garbled).map(({ message }) => message.split(":")[0])).toContain(
-      "command 'canary-snapshot' has no document on its standard input",
+    expect(reports(garbled).map(({ message }) => message.split("\n")[0])).toContain(
+      "command 'canary-snapshot' has no document on its standard input, so its action and stage are unknown",
     );
     const old = change(views, "cordon-cordon", (one) => ({
       props: { ...one.props, stdin: '{"command":"cordon"}' },
@@ -82,7 +82,7 @@ describe("between rules and the engine", () => {
       void policy.validateStack({ resources: [] as PolicyResource[] } as never, report);
     return { policy, messages };
   };
-  const rule: Rule = { name: "some-rule", demands: "It is so.", why: "of this", repair: "do that" };
+  const rule: Rule = { name: "some-rule", description: "It is so.", why: "of this", repair: "do that" };
 
   test("a violation carries what, why and the repair, and its resource", () => {
     const { messages } = said({ ...rule, stack: () => [violation({ urn: "u" }, "it is not so")] });
@@ -103,7 +103,7 @@ describe("between rules and the engine", () => {
         throw new TypeError("cannot read hunter2");
       },
     });
-    expect(messages[0]?.[0]).toMatch(/^the rule itself failed \(TypeError at .*\): nothing was decided/);
+    expect(messages[0]?.[0]).toMatch(/^the rule itself failed \(TypeError at .*\), so nothing was decided/);
     expect(messages[0]?.[0]).not.toContain("hunter2");
   });
 

@@ -1,6 +1,8 @@
 /** What the engine may do to the groups of the control plane's machines. */
 import { expect, test } from "vitest";
-import { stepFindings, type EngineStep } from "../../../analysis/engine/steps.ts";
+import { stepFindings } from "../../../analysis/engine/steps.ts";
+import type { EngineStep } from "../../../analysis/engine/step.ts";
+import { stageDeletes } from "../../../plans/outline.ts";
 
 const MEMBER = "cluster-migration:aws:ControlPlaneMember$aws:autoscaling/group:Group";
 const state = (inputs: Readonly<Record<string, unknown>>) => ({ inputs, retainOnDelete: false });
@@ -31,7 +33,7 @@ const command = (member: string, more: Readonly<Record<string, unknown>> = {}): 
 });
 
 const codes = (...steps: readonly EngineStep[]): string[] =>
-  stepFindings(steps).map(
+  stepFindings(steps, stageDeletes).map(
     ({ severity, code, subject }) => `${severity} ${code} ${subject.split("::").at(-1) ?? ""}`,
   );
 

@@ -3,6 +3,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { reviewEvents } from "../../../analysis/engine/review.ts";
 import { annotations, summary } from "../../../commands/review/github.ts";
+import { stageDeletes } from "../../../plans/outline.ts";
 
 const URN = "urn:pulumi:prod::p::command:local:Command::legacy";
 const END = {
@@ -25,14 +26,15 @@ const policy = (more: object) => ({
 });
 
 test("a preview without a word passes", () => {
-  const review = reviewEvents(log(END));
+  const review = reviewEvents(log(END), stageDeletes);
   expect(review).toEqual({ findings: [], changes: { create: 2, same: 1 } });
-  expect(summary(review)).toContain("### Preview: nothing speaks against it\n\nChanges: 2 create, 1 same.");
+  expect(summary(review)).toContain("### Preview: no blocking findings\n\nChanges: 2 create, 1 same.");
 });
 
 test("what policies say becomes findings, with the pack's own words", () => {
   const { findings } = reviewEvents(
     log(policy({}), policy({ enforcementLevel: "advisory", message: "so so" }), END),
+    stageDeletes,
   );
   expect(findings).toEqual([
     {
@@ -50,7 +52,10 @@ test("what policies say becomes findings, with the pack's own words", () => {
 test("a policy that was skipped for an unknown value is not decided, whatever its level (PUL-12)", () => {
   const message =
     "can't run policy 'pdb-allows-drain' from policy pack 'other@v1.0.0' during preview: spec.minAvailable is unknown";
-  const { findings } = reviewEvents(log(policy({ enforcementLevel: "advisory", message }), END));
+  const { findings } = reviewEvents(
+    log(policy({ enforcementLevel: "advisory", message }), END),
+    stageDeletes,
+  );
   expect(findings).toMatchObject([{ severity: "refuse", message: `not decided: ${message}` }]);
 });
 
@@ -61,7 +66,7 @@ test("an Auto Scaling group ends what its lower maximum leaves no room for, what
   });
   const type = "aws:autoscaling/group:Group";
   const metadata = { op: "update", urn: URN, type, old: state(30), new: state(10), diffs: ["maxSize"] };
-  expect(reviewEvents(log({ resourcePreEvent: { metadata } }, END)).findings).toMatchObject([
+  expect(reviewEvents(log({ resourcePreEvent: { metadata } }, END), stageDeletes).findings).toMatchObject([
     { code: "ENGINE-SHRINKS", message: expect.stringContaining("from 20 to 10 instances") as string },
   ]);
 });
@@ -70,21 +75,23 @@ test("errors count, and so does an end that never came", () => {
   const error = {
     diagnosticEvent: { severity: "error", message: "<{%reset%}>no route to host\n", color: "raw" },
   };
-  const found = reviewEvents(`${log(error)}\n{"summaryEv`);
+  const found = reviewEvents(`${log(error)}\n{"summaryEv`, stageDeletes);
   expect(found.findings.map(({ code, message }) => `${code}: ${message}`)).toEqual([
     "ENGINE-ERROR: no route to host",
     expect.stringMatching(/^PREVIEW-UNFINISHED/) as string,
   ]);
-  expect(summary(found)).toContain("It did not come to its end.");
+  expect(summary(found)).toContain("The preview did not finish.");
   for (const other of ["", '{\n  "steps": []\n}\n'])
-    expect(reviewEvents(other).findings).toMatchObject([
+    expect(reviewEvents(other, stageDeletes).findings).toMatchObject([
       { code: "PREVIEW-UNFINISHED", repair: expect.stringContaining("--event-log") as string },
     ]);
 });
 
 test("annotations put what blocks first, and nothing in them ends a line or a property", () => {
   const odd = policy({ message: "It is right.\n100 % wrong:\n  repair: a, b" });
-  const lines = annotations(reviewEvents(log(policy({ enforcementLevel: "advisory" }), odd, END)).findings);
+  const lines = annotations(
+    reviewEvents(log(policy({ enforcementLevel: "advisory" }), odd, END), stageDeletes).findings,
+  );
   expect(lines).toEqual([
     "::error title=no-reversing-delete%3A legacy::100 %25 wrong:%0Arule: It is right.%0Arepair: a, b",
     expect.stringMatching(/^::warning /) as string,
@@ -95,7 +102,7 @@ test("whatever stands in the file: findings, never an exception", () => {
   const events = fc.array(fc.oneof(fc.json(), fc.string(), fc.constant(log(policy({})))), { maxLength: 5 });
   fc.assert(
     fc.property(events, (lines) => {
-      const review = reviewEvents(lines.join("\n"));
+      const review = reviewEvents(lines.join("\n"), stageDeletes);
       expect(summary(review)).toContain("### Preview");
       expect(review.findings.length).toBeGreaterThan(0);
     }),

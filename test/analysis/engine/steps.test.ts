@@ -1,6 +1,8 @@
 /** What the engine is about to do to what carries traffic or data, by public reports (PUL-06, PUL-14) and their kin. */
 import { describe, expect, test } from "vitest";
-import { stepFindings, type EngineStep, type StepState } from "../../../analysis/engine/steps.ts";
+import { stepFindings } from "../../../analysis/engine/steps.ts";
+import type { EngineStep, StepState } from "../../../analysis/engine/step.ts";
+import { stageDeletes } from "../../../plans/outline.ts";
 
 const TARGET_GROUP = "aws:lb/targetGroup:TargetGroup";
 const urn = (type: string, name: string): string => `urn:pulumi:prod::p::${type}::${name}`;
@@ -19,7 +21,7 @@ const step = (
 ): EngineStep => ({ urn: urn(type, name), type, op, old, new: next });
 
 const codes = (steps: readonly EngineStep[]): string[] =>
-  stepFindings(steps).map(({ severity, code }) => `${severity} ${code}`);
+  stepFindings(steps, stageDeletes).map(({ severity, code }) => `${severity} ${code}`);
 
 test.each([
   ["takes back what an autoscaler has added", { desiredCapacity: 3, maxSize: 12 }, ["warn ENGINE-SHRINKS"]],
@@ -48,7 +50,7 @@ describe("a replacement", () => {
   const next = state({ name: "ingress-tg", vpcId: "vpc-new" });
 
   test("of a target group with a name of its own, into another VPC (PUL-06)", () => {
-    const [finding, ...more] = stepFindings(replaced(TARGET_GROUP, old, next, "delete first"));
+    const [finding, ...more] = stepFindings(replaced(TARGET_GROUP, old, next, "delete first"), stageDeletes);
     expect(more).toEqual([]);
     expect(finding).toMatchObject({
       code: "ENGINE-DELETE-FIRST",

@@ -51,14 +51,14 @@ it("refuses what is too long, and what starts a member without its data", () => 
 
 it("refuses a label with which no kubelet starts", () => {
   expect(judge("{volume} --node-labels=pool=a,node-role.kubernetes.io/control-plane=")).toEqual([
-    "refuse USER-DATA-LABEL: has a kubelet give its node the label node-role.kubernetes.io/control-plane",
+    "refuse USER-DATA-LABEL: makes the kubelet set the label node-role.kubernetes.io/control-plane",
   ]);
   expect(judge("{volume} --node-labels='pool=a,node.kubernetes.io/pool=b'")).toEqual([]);
 });
 
 it("refuses an API server that would take the volume of etcd's machine", () => {
   expect(judge("mount {volume}", "api-server")).toEqual([
-    "refuse USER-DATA-VOLUME: names the volume of etcd-a, etcd-b, which etcd's machine has",
+    "refuse USER-DATA-VOLUME: names the volume of etcd-a, etcd-b, which belongs to the separate etcd machine (`etcdGroup`)",
   ]);
   expect(judge("start", "etcd")).toEqual([
     "refuse USER-DATA-VOLUME: does not name the volume of etcd-a, etcd-b",

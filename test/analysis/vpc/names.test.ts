@@ -128,7 +128,7 @@ const suffixes = fc.stringMatching(/^(-[a-z0-9]{1,12}){0,2}$/);
 describe("a proposal", () => {
   it("is none for an ARN: the name is in it", () => {
     const [finding] = nameFindings("role", "arn:aws:iam::123456789012:role/prod-workers", "here");
-    expect(finding?.repair).toBe("give its name alone, not the whole ARN");
+    expect(finding?.repair).toBe("use only the name, not the whole ARN");
   });
 
   it("breaks no rule, and keeps the suffix or shortens it", () => {

@@ -48,7 +48,7 @@ describe("is refused", () => {
     const [finding, ...others] = judge(inZoneC, [pool("general", ["a", "b"])]);
     expect(others).toEqual([]);
     expect(finding).toMatchObject({ code: "VOLUME-ZONE", subject: "PersistentVolume pv-orders-0" });
-    expect(finding?.message).toContain("shop/orders-0 can be mounted in eu-central-1c only");
+    expect(finding?.message).toContain("shop/orders-0 can be mounted only in eu-central-1c;");
     expect(finding?.repair).toContain("eu-central-1c");
   });
 
