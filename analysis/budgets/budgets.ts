@@ -8,7 +8,7 @@ import type { Owners, TopOwner } from "../workloads/owners.ts";
 import { SelectorIndex } from "../workloads/selector-index.ts";
 import { atLeast, readVersion } from "../versions/versions.ts";
 
-/** What a budget's two fields say. `percent` is 0 to 100. */
+/** A budget's parsed `minAvailable` or `maxUnavailable`. A percentage is 0 to 100. */
 export type BudgetRule =
   | {
       readonly field: "minAvailable" | "maxUnavailable";
@@ -24,14 +24,14 @@ type Fields = Pick<BudgetFacts, "minAvailable" | "maxUnavailable">;
 
 export function budgetRule({ minAvailable, maxUnavailable }: Fields): BudgetRule {
   if (minAvailable !== null && maxUnavailable !== null) {
-    return { field: "invalid", why: "minAvailable and maxUnavailable are both given; only one may be" };
+    return { field: "invalid", why: "minAvailable and maxUnavailable are both set; only one is allowed" };
   }
   const field = minAvailable === null ? "maxUnavailable" : "minAvailable";
   const value = minAvailable ?? maxUnavailable;
   if (value === null) return { field: "none" };
   if (typeof value === "number") {
     if (Number.isSafeInteger(value) && value >= 0) return { field, unit: "pods", value };
-    return { field: "invalid", why: `${field}: ${value} is no whole number from 0` };
+    return { field: "invalid", why: `${field}: ${value} is not a whole number of at least 0` };
   }
   const percent = /^([0-9]{1,3})%$/.exec(value)?.[1];
   if (percent !== undefined && Number(percent) <= 100)
@@ -56,7 +56,7 @@ export const percentOf = (percent: number, pods: number): number => Math.floor((
 
 /**
  * Pods that must stay healthy among `expected` ones.
- * @throws RangeError for a budget that the API server would refuse; look with {@link budgetRule} first.
+ * @throws RangeError for a budget that the API server would refuse; check with {@link budgetRule} first.
  */
 export function desiredHealthy(budget: Fields, expected: number): number {
   const rule = budgetRule(budget);
@@ -75,7 +75,10 @@ export function allowedDisruptions(
   return Math.max(0, healthy - desiredHealthy(budget, expected));
 }
 
-/** True when no number of pods makes room for an eviction: `0`, `0%`, `100%` wanted, or no field at all. */
+/**
+ * Whether the budget blocks evictions at any pod count: `maxUnavailable` 0 or 0%, `minAvailable` 100%, or neither
+ * field.
+ */
 export function neverAllows(budget: Fields): boolean {
   const rule = budgetRule(budget);
   if (rule.field === "none") return true;
@@ -95,17 +98,17 @@ export function unhealthyPolicy(
   return known && budget.unhealthyPodEvictionPolicy === "AlwaysAllow" ? "AlwaysAllow" : "IfHealthyBudget";
 }
 
-/** False as well for a server whose version can't be read: no advice on what it may not know. */
+/** False if the version is unreadable, so that no repair suggests a field that the server may not support. */
 export function knowsUnhealthyPolicy(serverVersion: string): boolean {
   const read = readVersion(serverVersion);
   return read.ok && atLeast(read.version, "1.27.0-alpha.1");
 }
 
-/** The eviction API deletes these without a look at any budget (`canIgnorePDB`). */
+/** The eviction API deletes these pods without checking any budget (`canIgnorePDB`). */
 export const ignoresBudgets = ({ phase, terminating }: PodFacts): boolean =>
   terminating || (phase !== "Running" && phase !== "Unknown");
 
-/** Which budgets cover a pod, without trying every budget on every pod. */
+/** Finds the budgets that cover a pod, without trying every budget on every pod. */
 export class BudgetIndex {
   readonly #index = new SelectorIndex<BudgetFacts>();
 
@@ -118,29 +121,29 @@ export class BudgetIndex {
   }
 }
 
-/** The smallest number of pods at which the budget allows one eviction; null where there is none. @throws RangeError */
+/** The smallest number of pods at which the budget allows one eviction; null if there is none. @throws RangeError */
 export function podsToAllowOne(budget: Fields): number | null {
   if (neverAllows(budget)) return null;
   const rule = budgetRule(budget);
   if (rule.field === "minAvailable" && rule.unit === "pods") return rule.value + 1;
   let pods = 1;
-  // Ends: 99% wants 99 of 100, and 100% is out above.
+  // 100 pods are always enough: 99% needs 99 of them, and 100% is handled above.
   while (pods < 100 && pods <= desiredHealthy(budget, pods)) pods++;
   return pods;
 }
 
-/** How many pods a budget counts on, and whether the disruption controller can count them at all. */
+/** How many pods a budget expects, and whether the disruption controller can count them at all. */
 export interface ExpectedPods {
-  /** With every owner at its full size. */
+  /** Assumes that every owner has all its replicas. */
   readonly count: number;
-  /** Why the controller never gets a number, and so never allows an eviction; null when it does. */
+  /** Why the controller cannot count the pods, and so never allows an eviction; null if it can. */
   readonly problem: string | null;
 }
 
 /**
  * For percentages and `maxUnavailable` the controller adds up the sizes of the workloads that own the selected pods.
- * It can't do that for kinds without a scale subresource (DaemonSet, Job), and pods that nobody owns count nothing.
- * An integer `minAvailable` needs no such number; what is returned then is what the budget has when all are up.
+ * It can't do that for kinds without a scale subresource (DaemonSet, Job), and it ignores pods without an owner.
+ * An integer `minAvailable` needs no such sum; the count is then the number of selected pods when all are up.
  */
 export function expectedPods(
   budget: BudgetFacts,
@@ -164,9 +167,12 @@ export function expectedPods(
   if (!needsScale)
     return { count: uncounted > 0 ? Math.max(status, selected.length) : scaled + unowned, problem: null };
   if (typeof budget.failure === "string") return { count: 0, problem: budget.failure };
-  const without = [...tops.values()].find(({ kind }) => WITHOUT_SCALE.has(kind));
-  if (without !== undefined) {
-    return { count: 0, problem: `${without.kind} ${without.name} has no scale subresource to count pods by` };
+  const unscalable = [...tops.values()].find(({ kind }) => WITHOUT_SCALE.has(kind));
+  if (unscalable !== undefined) {
+    return {
+      count: 0,
+      problem: `${unscalable.kind} ${unscalable.name} has no scale subresource to count pods by`,
+    };
   }
   if (tops.size === 0 && unowned > 0)
     return { count: 0, problem: "its pods have no controller to count them by" };
@@ -176,7 +182,7 @@ export function expectedPods(
 const WITHOUT_SCALE: ReadonlySet<string> = new Set(["DaemonSet", "Job", "Node"]);
 
 /** The pods each budget selects. Budgets that select none are in the map too, with an empty list. */
-export function membersOf(inventory: Inventory, index: BudgetIndex): Map<BudgetFacts, PodFacts[]> {
+export function podsByBudget(inventory: Inventory, index: BudgetIndex): Map<BudgetFacts, PodFacts[]> {
   const members = new Map<BudgetFacts, PodFacts[]>(inventory.budgets.map((budget) => [budget, []]));
   for (const pod of inventory.pods) {
     for (const budget of index.covering(pod)) members.get(budget)?.push(pod);
@@ -184,7 +190,7 @@ export function membersOf(inventory: Inventory, index: BudgetIndex): Map<BudgetF
   return members;
 }
 
-/** Pods that would be evicted with no budget over them: nothing keeps all of a workload from going at once. */
+/** The pods that no budget covers. The eviction API allows evicting all of them at once. */
 export function unprotectedPods(inventory: Inventory, pods: readonly PodFacts[]): PodFacts[] {
   const index = new BudgetIndex(inventory.budgets);
   return pods.filter((pod) => !ignoresBudgets(pod) && index.covering(pod).length === 0);

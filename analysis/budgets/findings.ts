@@ -1,4 +1,4 @@
-/** Would the budgets let these pods be evicted? Answered before a node is cordoned, budget and workload named. */
+/** Checks, before any node is cordoned, whether PodDisruptionBudgets would allow these pods to be evicted. */
 
 import {
   BudgetIndex,
@@ -8,43 +8,112 @@ import {
   expectedPods,
   ignoresBudgets,
   knowsUnhealthyPolicy,
-  membersOf,
+  podsByBudget,
   neverAllows,
   podsToAllowOne,
   ruleText,
   unhealthyPolicy,
 } from "./budgets.ts";
-import { awaited } from "./operators.ts";
-import type { Finding } from "../finding.ts";
+import { operatorAction } from "./operators.ts";
+import { defineRule, type Finding } from "../finding.ts";
 import type { BudgetFacts, BudgetStatus, Inventory, PodFacts } from "../inventory.ts";
-import { Owners, type TopOwner, ownerText } from "../workloads/owners.ts";
+import { Owners, ownerText } from "../workloads/owners.ts";
 import { matchesSelector, selectorText } from "../workloads/selectors.ts";
 
-export interface BudgetQuestion {
+export interface BudgetOptions {
   /** `gitVersion` of the API server; the inventory's when not given. */
   readonly serverVersion?: string;
 }
 
-const EVICTION =
-  "the eviction API allows currentHealthy - desiredHealthy evictions (policy/v1 PodDisruptionBudget)";
+const PDB_INVALID = defineRule({
+  code: "PDB-INVALID",
+  severity: "refuse",
+  rule: "a PodDisruptionBudget has either minAvailable or maxUnavailable, as a whole number or a percentage (policy/v1)",
+  repair: "set one of the two fields to a number or a percentage",
+});
 
-/**
- * - `PDB-NEVER`, `PDB-BLOCKS`, `PDB-OVERLAP`, `PDB-UNCOUNTABLE`, `PDB-INVALID` refuse: waiting does not help.
- * - `PDB-WAITS`, `PDB-UNHEALTHY`, `PDB-UNDECIDED` hold: other pods have to become ready, or the status to be written.
- * - `PDB-GAP`, `PDB-OPERATOR`, `PDB-PROTECTS-NOTHING` warn.
- *
- * Budgets that have nothing to do with `pods` give nothing, whatever state they are in. Findings are in the order of
- * the inventory's budgets.
- */
+const PDB_NEVER = defineRule({
+  code: "PDB-NEVER",
+  severity: "refuse",
+  rule: "a PodDisruptionBudget with maxUnavailable 0, minAvailable 100%, or neither field blocks the eviction of every healthy pod (policy/v1)",
+  repair: "set maxUnavailable to 1 in the budget, or ask its owner to move the pods by hand",
+});
+
+const PDB_UNCOUNTABLE = defineRule({
+  code: "PDB-UNCOUNTABLE",
+  severity: "refuse",
+  rule: "a PodDisruptionBudget with maxUnavailable or a percentage needs the size of each workload that it covers (policy/v1)",
+  repair: "give the budget a whole number as minAvailable, which does not depend on the workload's size",
+});
+
+const PDB_BLOCKS = defineRule({
+  code: "PDB-BLOCKS",
+  severity: "refuse",
+  rule: "the eviction API allows currentHealthy - desiredHealthy evictions (policy/v1 PodDisruptionBudget)",
+  repair: "raise the workload's replicas, or relax the budget and accept one pod fewer during the drain",
+});
+
+const PDB_OVERLAP = defineRule({
+  code: "PDB-OVERLAP",
+  severity: "refuse",
+  rule: "the eviction API answers 500 for a pod with more than one PodDisruptionBudget",
+  repair: "narrow the selectors or delete budgets until only one covers each pod",
+});
+
+const PDB_UNDECIDED = defineRule({
+  code: "PDB-UNDECIDED",
+  severity: "hold",
+  rule: "the eviction API relies on a PodDisruptionBudget's status, which the disruption controller writes (policy/v1)",
+  repair:
+    "wait until the status is up to date; if that takes more than a few seconds, check the controller-manager's log",
+});
+
+const PDB_WAITS = defineRule({
+  code: "PDB-WAITS",
+  severity: "hold",
+  rule: "the eviction API allows currentHealthy - desiredHealthy evictions (policy/v1 PodDisruptionBudget)",
+  repair: "wait until enough pods of the workload are ready",
+});
+
+const PDB_UNHEALTHY = defineRule({
+  code: "PDB-UNHEALTHY",
+  severity: "hold",
+  rule: "by default, a PodDisruptionBudget with too few healthy pods also blocks the eviction of its unready pods (policy/v1)",
+  repair: "fix the pods so that they become ready",
+});
+
+const PDB_OPERATOR = defineRule({
+  code: "PDB-OPERATOR",
+  severity: "warn",
+  rule: "some operators use a PodDisruptionBudget to block an eviction until they have moved the pod's work",
+  repair:
+    "no action is needed if the operator is running, because refused evictions are retried; if one stays blocked, check the operator's log",
+});
+
+const PDB_GAP = defineRule({
+  code: "PDB-GAP",
+  severity: "warn",
+  rule: "a PodDisruptionBudget with desiredHealthy 0 allows evicting all its pods at once (policy/v1)",
+  repair: "accept the gap, or give the workload more replicas and a budget that keeps one",
+});
+
+const PDB_PROTECTS_NOTHING = defineRule({
+  code: "PDB-PROTECTS-NOTHING",
+  severity: "warn",
+  rule: "a PodDisruptionBudget selects only pods in its own namespace, by the labels of the pods and not of their Deployment",
+  repair: "correct the budget's selector or namespace",
+});
+
+/** Ignores budgets that are unrelated to `pods`, whatever their state. Findings follow the order of the inventory's budgets. */
 export function budgetFindings(
   inventory: Inventory,
   pods: readonly PodFacts[],
-  { serverVersion = inventory.cluster.serverVersion }: BudgetQuestion = {},
+  { serverVersion = inventory.cluster.serverVersion }: BudgetOptions = {},
 ): Finding[] {
   const owners = new Owners(inventory.workloads);
   const index = new BudgetIndex(inventory.budgets);
-  const members = membersOf(inventory, index);
-  const evicted = new Map<BudgetFacts, PodFacts[]>();
+  const members = podsByBudget(inventory, index);
+  const evictedByBudget = new Map<BudgetFacts, PodFacts[]>();
   const uncovered: PodFacts[] = [];
   const overlaps = new Map<string, Overlap>();
   for (const pod of pods) {
@@ -52,183 +121,152 @@ export function budgetFindings(
     const [only, ...more] = index.covering(pod);
     if (only === undefined) uncovered.push(pod);
     else if (more.length > 0) noteOverlap(overlaps, [only, ...more], pod, owners);
-    else evicted.set(only, [...(evicted.get(only) ?? []), pod]);
+    else evictedByBudget.set(only, [...(evictedByBudget.get(only) ?? []), pod]);
   }
   const findings = [...overlaps.values()].map(overlapFinding);
   for (const budget of inventory.budgets) {
-    const leaving = evicted.get(budget);
+    const evicted = evictedByBudget.get(budget);
     const selected = members.get(budget) ?? [];
-    if (leaving !== undefined)
-      findings.push(...judge({ budget, leaving, selected, owners, serverVersion, all: inventory.pods }));
-    else if (protectsNothing(budget, selected) && !isForLater(budget, inventory.workloads))
-      findings.push(...emptyFinding(budget, uncovered, owners));
+    if (evicted !== undefined)
+      findings.push(
+        ...evictionFindings({ budget, evicted, selected, owners, serverVersion, allPods: inventory.pods }),
+      );
+    else if (protectsNothing(budget, selected) && !isScaledToZero(budget, inventory.workloads))
+      findings.push(...emptyBudgetFindings(budget, uncovered, owners));
   }
   return findings;
 }
 
-interface Case {
+interface BudgetCase {
   readonly budget: BudgetFacts;
-  /** Of the pods to evict, those under this budget alone. Not empty. */
-  readonly leaving: readonly PodFacts[];
+  /** The pods to evict that only this budget covers. Not empty. */
+  readonly evicted: readonly PodFacts[];
   /** All pods that the budget selects. */
   readonly selected: readonly PodFacts[];
   readonly owners: Owners;
   readonly serverVersion: string;
-  /** Pods of the cluster. */
-  readonly all: readonly PodFacts[];
+  readonly allPods: readonly PodFacts[];
 }
 
-function judge(given: Case): Finding[] {
-  const { budget, leaving, selected, owners, serverVersion } = given;
+function evictionFindings(given: BudgetCase): Finding[] {
+  const { budget, evicted, selected, owners, serverVersion } = given;
+  const subject = subjectOf(budget);
+  const workloads = workloadNames(evicted, owners);
   const rule = budgetRule(budget);
-  if (rule.field === "invalid") {
-    return [
-      finding(
-        given,
-        "PDB-INVALID",
-        "refuse",
-        rule.why,
-        "give one of the two fields, a number or a percentage",
-      ),
-    ];
-  }
-  // A pod that is not ready is no loss to a budget that says so, or that is met without it.
+  if (rule.field === "invalid") return [PDB_INVALID(subject, `${workloads}: ${rule.why}`)];
+  // An unready pod can be evicted if the budget has AlwaysAllow, or has enough healthy pods without it.
   const { status } = budget;
   const always = unhealthyPolicy(budget, serverVersion) === "AlwaysAllow";
   const met = status !== null && status.desiredHealthy > 0 && status.currentHealthy >= status.desiredHealthy;
-  const held = leaving.filter((pod) => pod.ready || !(always || met));
-  if (held.length === 0) return [];
-  const what = awaited(budget, held, given.all, owners);
-  if (what !== null) return [operatorFinding(given, what)];
-  // First: where pods cannot be counted, no maxUnavailable is a repair.
-  const expected = expectedPods(budget, selected, owners);
-  if (expected.problem !== null) return [uncountableFinding(given, expected.problem)];
-  if (neverAllows(budget)) return [neverFinding(given)];
-  const desired = desiredHealthy(budget, expected.count);
-  if (expected.count > 0 && expected.count <= desired) return [blocksFinding(given, expected.count, desired)];
-  if (status === null || status.expectedPods === 0) return [undecidedFinding(given)];
-  if (status.disruptionsAllowed <= 0) return [waitingFinding(given, status, held)];
-  return gapFinding(given, status, desired);
+  const guarded = evicted.filter((pod) => pod.ready || !(always || met));
+  if (guarded.length === 0) return [];
+  const prefix = `${workloads}: ${ruleText(budget)}`;
+  const action = operatorAction(budget, guarded, given.allPods, owners);
+  if (action !== null)
+    return [PDB_OPERATOR(subject, `${prefix} allows no eviction of ${namesOf(evicted)} yet: ${action}`)];
+  // This comes first because the later repairs suggest maxUnavailable, which needs countable pods.
+  const { count, problem } = expectedPods(budget, selected, owners);
+  if (problem !== null)
+    return [
+      PDB_UNCOUNTABLE(
+        subject,
+        `${prefix} cannot be computed because ${problem}, so no eviction is ever allowed`,
+      ),
+    ];
+  if (neverAllows(budget)) return [neverFinding(budget, workloads)];
+  const desired = desiredHealthy(budget, count);
+  if (count > 0 && count <= desired) return [blocksFinding(given, workloads, count, desired)];
+  if (status === null || status.expectedPods === 0) return [undecidedFinding(given, workloads)];
+  if (status.disruptionsAllowed <= 0) return [waitingFinding(given, workloads, status, guarded)];
+  return desired > 0 ? [] : gapFindings(given, workloads, status);
 }
 
-function neverFinding(given: Case): Finding {
-  const { budget } = given;
-  const instead =
+function neverFinding(budget: BudgetFacts, workloads: string): Finding {
+  const change =
     budget.minAvailable === null
       ? "set maxUnavailable to 1"
-      : `replace minAvailable: ${budget.minAvailable} by maxUnavailable: 1`;
-  // No word of more replicas here: a fixed zero stays zero.
-  return finding(
-    given,
-    "PDB-NEVER",
-    "refuse",
-    `${ruleText(budget)} never allows an eviction, however many pods there are`,
-    `${instead} in the budget, or have its owner move the pods of ${workloads(given)} by hand`,
+      : `replace minAvailable: ${budget.minAvailable} with maxUnavailable: 1`;
+  // More replicas would not help, so the repair does not suggest them.
+  return PDB_NEVER(
+    subjectOf(budget),
+    `${workloads}: ${ruleText(budget)} never allows an eviction, however many pods there are`,
+    { repair: `${change} in the budget, or ask its owner to move the pods of ${workloads} by hand` },
   );
 }
 
-function uncountableFinding(given: Case, problem: string): Finding {
-  return finding(
-    given,
-    "PDB-UNCOUNTABLE",
-    "refuse",
-    `${ruleText(given.budget)} can't be worked out, because ${problem}: no eviction is ever allowed`,
-    "give the budget a whole number as minAvailable, which needs no count of the workload's size",
-  );
-}
-
-function operatorFinding(given: Case, awaited: string): Finding {
-  return finding(
-    given,
-    "PDB-OPERATOR",
-    "warn",
-    `${ruleText(given.budget)} allows no eviction of ${given.leaving.map(({ name }) => name).join(", ")} yet: ${awaited}`,
-    "nothing, if the operator runs: refused evictions are tried again; if one is refused for long, look at the operator's log",
-  );
-}
-
-function blocksFinding(given: Case, expected: number, desired: number): Finding {
-  const { budget, selected, owners } = given;
+function blocksFinding(
+  { budget, selected, owners }: BudgetCase,
+  workloads: string,
+  expected: number,
+  desired: number,
+): Finding {
   const percent = typeof budget.minAvailable === "string" ? `, since percentages round up` : "";
   const enough = podsToAllowOne(budget) ?? expected + 1;
-  const outage = expected === 1 ? "a short outage" : "one pod fewer meanwhile";
-  const loose = { ...budget, minAvailable: null, maxUnavailable: 1 };
-  const countable = expectedPods(loose, selected, owners).problem === null;
-  const alone = new Set(selected.map((pod) => ownerText(owners.topOf(pod), pod))).size === 1;
-  const more =
-    countable && alone
-      ? `raise the replicas of ${workloads(given)} to ${enough}`
-      : `have ${enough} Ready pods under this budget`;
-  const instead = countable ? "set maxUnavailable: 1" : `set minAvailable: ${expected - 1}`;
-  return finding(
-    given,
-    "PDB-BLOCKS",
-    "refuse",
-    `${ruleText(budget)} wants ${desired} healthy of ${expected} pods of ${workloads(given)}${percent}: 0 evictions ` +
-      "allowed, and an eviction never starts a substitute first",
-    `${more}, or ${instead} in the budget instead and accept ${outage}`,
+  const outage = expected === 1 ? "a short outage" : "one pod fewer during the drain";
+  const relaxed = { ...budget, minAvailable: null, maxUnavailable: 1 };
+  const countable = expectedPods(relaxed, selected, owners).problem === null;
+  const oneWorkload = new Set(selected.map((pod) => ownerText(owners.topOf(pod), pod))).size === 1;
+  const scaleUp =
+    countable && oneWorkload
+      ? `raise the replicas of ${workloads} to ${enough}`
+      : `run ${enough} Ready pods under this budget`;
+  const relax = countable ? "set maxUnavailable: 1" : `set minAvailable: ${expected - 1}`;
+  return PDB_BLOCKS(
+    subjectOf(budget),
+    `${ruleText(budget)} needs ${desired} of the ${expected} pods of ${workloads} to be healthy${percent}: ` +
+      "0 evictions allowed, and an eviction never starts a replacement pod first",
+    { repair: `${scaleUp}, or ${relax} in the budget instead and accept ${outage}` },
   );
 }
 
-function undecidedFinding(given: Case): Finding {
-  const { budget, selected } = given;
+function undecidedFinding({ budget, selected }: BudgetCase, workloads: string): Finding {
   const seen =
     budget.status === null
-      ? "the disruption controller has not looked at this budget yet"
-      : `its status counts 0 pods, but it selects ${selected.length}`;
-  return finding(
-    given,
-    "PDB-UNDECIDED",
-    "hold",
-    `${seen}: not decided whether it allows an eviction`,
-    "wait until its status is up to date; if that takes more than seconds, look at the controller-manager's log",
+      ? "the disruption controller has not processed this budget yet"
+      : `the budget selects ${selected.length} pods but its status counts 0`;
+  return PDB_UNDECIDED(
+    subjectOf(budget),
+    `${workloads}: ${seen}, so it is not known whether it allows an eviction`,
   );
 }
 
-function waitingFinding(given: Case, status: BudgetStatus, held: readonly PodFacts[]): Finding {
-  const { budget, serverVersion } = given;
+function waitingFinding(
+  { budget, serverVersion }: BudgetCase,
+  workloads: string,
+  status: BudgetStatus,
+  guarded: readonly PodFacts[],
+): Finding {
   const seen =
-    `has ${status.currentHealthy} healthy pods, wants ${status.desiredHealthy} of ${status.expectedPods}, ` +
+    `${workloads}: has ${status.currentHealthy} healthy pods, needs ${status.desiredHealthy} of ${status.expectedPods}, ` +
     `and allows ${status.disruptionsAllowed} evictions now`;
-  const unready = held.filter(({ ready }) => !ready);
+  const unready = guarded.filter(({ ready }) => !ready);
   if (unready.length === 0) {
-    const counted = allowedDisruptions(budget, {
+    const allowed = allowedDisruptions(budget, {
       expected: status.expectedPods,
       healthy: status.currentHealthy,
     });
-    const cause = counted > 0 ? "evictions already granted are under way" : "other pods are not ready";
-    return finding(
-      given,
-      "PDB-WAITS",
-      "hold",
-      `${seen}: ${cause}`,
-      `wait until enough pods of ${workloads(given)} are ready`,
-    );
+    const cause = allowed > 0 ? "evictions already granted are under way" : "other pods are not ready";
+    return PDB_WAITS(subjectOf(budget), `${seen} because ${cause}`, {
+      repair: `wait until enough pods of ${workloads} are ready`,
+    });
   }
-  const names = unready.map(({ name }) => name).join(", ");
   const setting = knowsUnhealthyPolicy(serverVersion)
-    ? "; or set unhealthyPodEvictionPolicy: AlwaysAllow in the budget, so that pods that are not ready may go"
+    ? ", or set unhealthyPodEvictionPolicy: AlwaysAllow in the budget to allow evicting unready pods"
     : "";
-  return finding(
-    given,
-    "PDB-UNHEALTHY",
-    "hold",
-    `${seen}; not ready are ${names}, which it holds on their node as well`,
-    `mend the pods of ${workloads(given)} so that they become ready${setting}`,
-  );
+  return PDB_UNHEALTHY(subjectOf(budget), `${seen}; it also blocks these unready pods: ${namesOf(unready)}`, {
+    repair: `fix the pods of ${workloads} so that they become ready${setting}`,
+  });
 }
 
-function gapFinding(given: Case, status: BudgetStatus, desired: number): Finding[] {
-  const ready = given.leaving.filter((pod) => pod.ready).length;
-  if (desired > 0 || ready < status.currentHealthy) return [];
-  const who = ready === 1 ? "the only ready pod" : `all ${ready} ready pods`;
+function gapFindings({ budget, evicted }: BudgetCase, workloads: string, status: BudgetStatus): Finding[] {
+  const ready = evicted.filter((pod) => pod.ready).length;
+  if (ready < status.currentHealthy) return [];
+  const pods = ready === 1 ? "the only ready pod" : `all ${ready} ready pods`;
   return [
-    finding(
-      given,
-      "PDB-GAP",
-      "warn",
-      `${ruleText(given.budget)} lets ${who} of ${workloads(given)} go at once: a gap until a substitute is Ready`,
-      `accept the gap, or give ${workloads(given)} more replicas and a budget that keeps one`,
+    PDB_GAP(
+      subjectOf(budget),
+      `${ruleText(budget)} allows evicting ${pods} of ${workloads} at once, which leaves a gap until a replacement pod is Ready`,
+      { repair: `accept the gap, or give ${workloads} more replicas and a budget that keeps one` },
     ),
   ];
 }
@@ -254,22 +292,18 @@ function noteOverlap(
 }
 
 function overlapFinding({ budgets, workload, namespace, pods }: Overlap): Finding {
-  const names = budgets.map(({ name }) => name).join(", ");
-  return {
-    code: "PDB-OVERLAP",
-    severity: "refuse",
-    subject: `PodDisruptionBudgets ${names} in ${namespace}`,
-    message: `${workload}: pods ${pods.join(", ")} are under ${budgets.length} budgets (${names})`,
-    rule: "the eviction API answers 500 for a pod with more than one PodDisruptionBudget",
-    repair: "narrow the selectors, or delete budgets, until one covers each pod",
-  };
+  const names = namesOf(budgets);
+  return PDB_OVERLAP(
+    `PodDisruptionBudgets ${names} in ${namespace}`,
+    `${workload}: pods ${pods.join(", ")} are under ${budgets.length} budgets (${names})`,
+  );
 }
 
 const protectsNothing = ({ status }: BudgetFacts, selected: readonly PodFacts[]): boolean =>
   selected.length === 0 && (status === null || status.expectedPods === 0);
 
-/** Its workload has no pods at the moment, as an autoscaler may have it: there is nothing to correct. */
-const isForLater = ({ namespace, selector }: BudgetFacts, workloads: Inventory["workloads"]): boolean =>
+/** A budget whose workload is scaled to zero, for example by an autoscaler, needs no correction. */
+const isScaledToZero = ({ namespace, selector }: BudgetFacts, workloads: Inventory["workloads"]): boolean =>
   workloads.some(
     (one) =>
       one.namespace === namespace &&
@@ -279,49 +313,41 @@ const isForLater = ({ namespace, selector }: BudgetFacts, workloads: Inventory["
   );
 
 /**
- * Only where a pod that leaves looks as if it was meant: its workload has the budget's name, or a label in common; or it has all the
- * labels, and the budget is in the namespace where a manifest without one lands.
+ * Reports a budget without pods only if it seems meant for an evicted pod. Either the pod's workload has the budget's
+ * name, or the pod has one of its labels, or the pod has all its labels and the budget ended up in `default`.
  */
-function emptyFinding(budget: BudgetFacts, uncovered: readonly PodFacts[], owners: Owners): Finding[] {
+function emptyBudgetFindings(budget: BudgetFacts, uncovered: readonly PodFacts[], owners: Owners): Finding[] {
   const meant = uncovered.filter(
     (pod) =>
       pod.namespace === budget.namespace &&
       (owners.topOf(pod)?.name === budget.name || sharesLabel(budget, pod)),
   );
-  const namesOf = (pods: readonly PodFacts[]): string =>
-    [...new Set(pods.map((pod) => ownerText(owners.topOf(pod), pod)))].join(", ");
-  const names = namesOf(meant);
-  if (names === "") {
+  if (meant.length === 0) {
     const [first, ...more] = uncovered.filter(
       (pod) =>
         budget.namespace === "default" &&
         sharesLabel(budget, pod) &&
         matchesSelector(budget.selector, pod.labels),
     );
-    return first === undefined ? [] : [astrayFinding(budget, first.namespace, namesOf([first, ...more]))];
+    if (first === undefined) return [];
+    return [
+      PDB_PROTECTS_NOTHING(
+        subjectOf(budget),
+        `budget protects nothing: the matching pods of ${workloadNames([first, ...more], owners)} are in namespace ${first.namespace}`,
+        { repair: `create the budget in namespace ${first.namespace}` },
+      ),
+    ];
   }
+  const workloads = workloadNames(meant, owners);
   return [
-    {
-      code: "PDB-PROTECTS-NOTHING",
-      severity: "warn",
-      subject: `PodDisruptionBudget ${budget.namespace}/${budget.name}`,
-      message:
-        `budget protects nothing: it selects ${selectorText(budget.selector)}, which no pod has. ` +
-        `It holds no eviction, and nothing keeps all pods of ${names} from being evicted together`,
-      rule: "a budget's selector is matched against labels of pods, not of their Deployment",
-      repair: `correct the selector so that it matches the pods of ${names}`,
-    },
+    PDB_PROTECTS_NOTHING(
+      subjectOf(budget),
+      `budget protects nothing: it selects ${selectorText(budget.selector)}, which no pod has. ` +
+        `It blocks no eviction, so all pods of ${workloads} can be evicted together`,
+      { repair: `correct the selector so that it matches the pods of ${workloads}` },
+    ),
   ];
 }
-
-const astrayFinding = ({ namespace, name }: BudgetFacts, where: string, names: string): Finding => ({
-  code: "PDB-PROTECTS-NOTHING",
-  severity: "warn",
-  subject: `PodDisruptionBudget ${namespace}/${name}`,
-  message: `budget protects nothing: the pods that it describes, of ${names}, are in namespace ${where}`,
-  rule: "a budget selects pods of its own namespace alone",
-  repair: `make it in namespace ${where}`,
-});
 
 function sharesLabel({ selector }: BudgetFacts, { labels }: PodFacts): boolean {
   if (selector === null) return false;
@@ -336,25 +362,10 @@ function sharesLabel({ selector }: BudgetFacts, { labels }: PodFacts): boolean {
   );
 }
 
-function finding(
-  { budget, leaving, owners }: Case,
-  code: string,
-  severity: Finding["severity"],
-  message: string,
-  repair: string,
-): Finding {
-  const names = workloads({ leaving, owners });
-  return {
-    code,
-    severity,
-    subject: `PodDisruptionBudget ${budget.namespace}/${budget.name}`,
-    message: message.includes(names) ? message : `${names}: ${message}`,
-    rule: EVICTION,
-    repair,
-  };
-}
+const subjectOf = ({ namespace, name }: BudgetFacts): string => `PodDisruptionBudget ${namespace}/${name}`;
 
-function workloads({ leaving, owners }: Pick<Case, "leaving" | "owners">): string {
-  const owner = (pod: PodFacts): TopOwner | null => owners.topOf(pod);
-  return [...new Set(leaving.map((pod) => ownerText(owner(pod), pod)))].join(", ");
-}
+const namesOf = (objects: readonly { readonly name: string }[]): string =>
+  objects.map(({ name }) => name).join(", ");
+
+const workloadNames = (pods: readonly PodFacts[], owners: Owners): string =>
+  [...new Set(pods.map((pod) => ownerText(owners.topOf(pod), pod)))].join(", ");

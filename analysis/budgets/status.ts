@@ -1,19 +1,22 @@
-/** What the disruption controller is going to write into the status of budgets that it has not seen: of manifests under review. */
+/**
+ * Predicts the status of PodDisruptionBudgets that the disruption controller has not seen, such as manifests under
+ * review.
+ */
 import {
   allowedDisruptions,
   BudgetIndex,
   budgetRule,
   desiredHealthy,
   expectedPods,
-  membersOf,
+  podsByBudget,
 } from "./budgets.ts";
 import type { BudgetFacts, BudgetStatus, Inventory } from "../inventory.ts";
 import { Owners } from "../workloads/owners.ts";
 
-/** The same inventory, with the status of these budgets as it will be while the pods are as they are now. */
+/** Fills in the status of the `unseen` budgets from the current pods. */
 export function withBudgetStatus(inventory: Inventory, unseen: ReadonlySet<BudgetFacts>): Inventory {
   if (unseen.size === 0) return inventory;
-  const members = membersOf(inventory, new BudgetIndex(inventory.budgets));
+  const members = podsByBudget(inventory, new BudgetIndex(inventory.budgets));
   const owners = new Owners(inventory.workloads);
   const budgets = inventory.budgets.map((budget) => {
     if (!unseen.has(budget) || budgetRule(budget).field === "invalid") return budget;

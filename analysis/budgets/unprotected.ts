@@ -1,25 +1,25 @@
 /**
- * Workloads that no disruption budget covers. The eviction API lets all their pods go at once, and `kubectl drain` sends them. A drain here
- * lets half of them stay until substitutes are Ready.
+ * Workloads that no PodDisruptionBudget covers. The eviction API allows evicting all their pods at once, and `kubectl
+ * drain` does so. This program keeps half of the pods until replacements are Ready.
  */
 import type { ClaimFacts, Inventory, NodeFacts, PodFacts, VolumeFacts } from "../inventory.ts";
 import { matchesTerms } from "../workloads/node-affinity.ts";
 import type { Owners } from "../workloads/owners.ts";
 
-/** Kinds that keep up a number of pods, and so make a substitute for each that is evicted. */
-const KEPT_UP: ReadonlySet<string> = new Set([
+/** Kinds that maintain a replica count, and so replace each evicted pod. */
+const REPLICATED_KINDS: ReadonlySet<string> = new Set([
   "Deployment",
   "ReplicaSet",
   "ReplicationController",
   "StatefulSet",
 ]);
 
-export type Relation = Pick<PodFacts, "controller" | "namespace"> &
+export type PodReference = Pick<PodFacts, "controller" | "namespace"> &
   Partial<Pick<PodFacts, "name" | "claims" | "ownClaims">>;
 
-/** Which pods cannot have a substitute elsewhere while they, or others, have their disks. */
-export class Disks {
-  /** Claims that pods of one node alone use, and can use at a time, as `namespace/name`. */
+/** Finds pods whose volumes prevent a replacement from starting on another node. */
+export class NodeBoundVolumes {
+  /** Claims (`namespace/name`) that only one node can mount at a time. */
   readonly #oneNode: ReadonlySet<string>;
   /** Claims whose volume is on a machine's own disk. */
   readonly #local: ReadonlySet<string>;
@@ -27,7 +27,7 @@ export class Disks {
   constructor(inventory: Partial<Pick<Inventory, "claims" | "volumes" | "nodes" | "pods">>) {
     const { claims = [], volumes = [], nodes = [], pods = [] } = inventory;
     const users = new Map<string, Set<string | null>>();
-    // One that is not Ready may wait for the disk in vain, on a node where it cannot have it.
+    // A pod that is not Ready may be waiting for the volume on a node that cannot mount it.
     for (const { namespace, claims: names = [], nodeName } of pods.filter(({ ready }) => ready))
       for (const name of names) {
         const key = keyOf({ namespace, name });
@@ -40,19 +40,20 @@ export class Disks {
     this.#local = new Set(claims.filter(({ volume }) => volume !== null && local.has(volume)).map(keyOf));
   }
 
-  hold(pod: Relation): boolean {
-    return this.#staysWith(pod) || this.#isShared(pod);
+  blockReplacement(pod: PodReference): boolean {
+    return this.#hasLocalVolume(pod) || this.#sharesVolume(pod);
   }
 
-  #staysWith({ namespace, claims = [] }: Relation): boolean {
+  #hasLocalVolume({ namespace, claims = [] }: PodReference): boolean {
     return claims.some((name) => this.#local.has(keyOf({ namespace, name })));
   }
 
   /**
-   * With its siblings, on their one node: a substitute elsewhere cannot start while any of them has the disk. A StatefulSet's template makes
-   * a claim for each pod, and names it after both (Kubernetes docs, StatefulSets, Stable Storage).
+   * Whether the pod shares a single-node volume with its siblings. No replacement can start elsewhere while any of them
+   * uses it. A StatefulSet's claims are not shared: each is named after the template and its pod (Kubernetes docs,
+   * StatefulSets, Stable Storage).
    */
-  #isShared({ namespace, name, claims = [], ownClaims = [] }: Relation): boolean {
+  #sharesVolume({ namespace, name, claims = [], ownClaims = [] }: PodReference): boolean {
     return claims.some(
       (claim) =>
         this.#oneNode.has(keyOf({ namespace, name: claim })) &&
@@ -62,34 +63,34 @@ export class Disks {
   }
 }
 
-/** Who makes the substitutes of pods. */
-export class Makers {
+/** Finds the workload whose replacement pods a drain can wait for. */
+export class ReplicatedWorkloads {
   readonly #owners: Owners;
-  readonly #disks: Disks;
+  readonly #volumes: NodeBoundVolumes;
 
-  constructor(owners: Owners, disks: Disks) {
+  constructor(owners: Owners, volumes: NodeBoundVolumes) {
     this.#owners = owners;
-    this.#disks = disks;
+    this.#volumes = volumes;
   }
 
   /**
-   * The workload that does, such as `Deployment shop/web`; null where nobody does, or not before all others have gone too, or not while the
-   * node is closed.
+   * Returns a name such as `Deployment shop/web`. Null if nothing replaces the pod, or if the replacement cannot start
+   * until all siblings are gone or the node is uncordoned.
    */
-  of(pod: Relation): string | null {
+  nameOf(pod: PodReference): string | null {
     const owner = this.#owners.topOf(pod);
-    return owner !== null && KEPT_UP.has(owner.kind) && !this.#disks.hold(pod)
+    return owner !== null && REPLICATED_KINDS.has(owner.kind) && !this.#volumes.blockReplacement(pod)
       ? `${owner.kind} ${owner.namespace}/${owner.name}`
       : null;
   }
 
-  /** How many pods its workload is to have; null where nobody knows of it. */
-  wanted(pod: Relation): number | null {
+  /** Null if the workload is unknown. */
+  desiredReplicas(pod: PodReference): number | null {
     return this.#owners.topOf(pod)?.replicas ?? null;
   }
 }
 
-/** It fits one of these nodes, and no other. */
+/** Whether the volume's affinity matches exactly one of several nodes. */
 function isLocal({ nodeAffinity }: VolumeFacts, nodes: readonly NodeFacts[]): boolean {
   if (nodeAffinity === null) return false;
   let found = 0;
@@ -100,7 +101,8 @@ function isLocal({ nodeAffinity }: VolumeFacts, nodes: readonly NodeFacts[]): bo
 const keyOf = ({ namespace, name }: Pick<ClaimFacts, "namespace" | "name">): string => `${namespace}/${name}`;
 
 /**
- * How many stay of so many that were Ready. A single one cannot: no eviction starts a substitute first.
- * @param wanted  how many the workload is to have by now: it may have been made smaller, or be in the middle of a rollout
+ * How many Ready pods must stay. A single pod cannot, because an eviction never starts a replacement first.
+ * @param desiredReplicas the current value; the workload may have been scaled down or be in the middle of a rollout
  */
-export const staying = (ready: number, wanted: number): number => Math.floor(Math.min(ready, wanted) / 2);
+export const podsToKeep = (ready: number, desiredReplicas: number): number =>
+  Math.floor(Math.min(ready, desiredReplicas) / 2);

@@ -1,9 +1,9 @@
-/** A drain as it went against its forecast: what the next forecast can be trusted with. */
+/** Compares a finished drain with its forecast, to show how far the next forecast can be trusted. */
 
 import type { Forecast } from "./forecast.ts";
 
-/** Of the drain's journal. */
-export interface Departure {
+/** An entry in the drain's journal. */
+export interface DrainEvent {
   /** ISO 8601. */
   readonly at: string;
   readonly event: string;
@@ -11,24 +11,27 @@ export interface Departure {
 }
 
 export interface DrainComparison {
-  /** From the first eviction asked for until the last pod was gone. */
+  /** Both durations run from the first eviction request until the last pod is gone. */
   readonly foreseenSeconds: number;
   readonly tookSeconds: number;
-  /** Above 1: it took longer than foreseen. Null where no time was foreseen. */
+  /** Actual time divided by forecast time. Null if the forecast was 0. */
   readonly ratio: number | null;
-  /** Nodes that were empty later than foreseen, latest first; at most {@link LISTED}. */
+  /** Up to {@link LISTED} nodes that were empty later than forecast, longest delay first. */
   readonly late: readonly { readonly node: string; readonly foreseenAt: number; readonly emptyAt: number }[];
 }
 
 const LISTED = 10;
 
-/** @param departures  of this run alone: the forecast knows nothing of what an earlier one did. Null: no pod had to leave */
+/**
+ * Returns null if no pod was evicted.
+ * @param entries from this run only, because the forecast does not cover earlier runs
+ */
 export function compareDrain(
   forecast: Pick<Forecast, "evictions" | "nodes">,
-  departures: readonly Departure[],
+  entries: readonly DrainEvent[],
 ): DrainComparison | null {
-  const gone = departures.filter(({ event }) => event === "gone");
-  const [first] = departures;
+  const gone = entries.filter(({ event }) => event === "gone");
+  const [first] = entries;
   if (first === undefined || gone.length === 0) return null;
   const start = Date.parse(first.at);
   const emptyAt = new Map<string, number>();
@@ -45,10 +48,10 @@ export function compareDrain(
     ratio: foreseenSeconds === 0 ? null : last / foreseenSeconds,
     late: forecast.nodes
       .flatMap(({ node, emptyAt: foreseenAt }) => {
-        const really = emptyAt.get(node);
-        return foreseenAt === null || really === undefined || really <= foreseenAt
+        const actual = emptyAt.get(node);
+        return foreseenAt === null || actual === undefined || actual <= foreseenAt
           ? []
-          : [{ node, foreseenAt, emptyAt: really }];
+          : [{ node, foreseenAt, emptyAt: actual }];
       })
       .sort((a, b) => b.emptyAt - b.foreseenAt - (a.emptyAt - a.foreseenAt))
       .slice(0, LISTED),

@@ -1,36 +1,67 @@
 /**
- * What a drain may do with each pod of a node: a chain of small filters, each with a behaviour and a reason.
- * There is no global force: a pod whose data or existence would be lost is let go by its own name only, or by its
- * owner's, since substitutes bear names that nobody knows beforehand.
+ * Decides what a drain may do with each pod, through a chain of filters. There is no global force option. If a pod or
+ * its data would be lost, the user must acknowledge it by name. The owner's name works too, because the names of
+ * replacement pods are not known in advance.
  */
 
-import type { Finding } from "../finding.ts";
+import { defineRule, type Finding } from "../finding.ts";
 import type { PodFacts, WorkloadFacts } from "../inventory.ts";
 import { Owners } from "../workloads/owners.ts";
 import { didYouMean } from "../support/suggest.ts";
+
+const DRAIN_UNMANAGED = defineRule({
+  code: "DRAIN-UNMANAGED",
+  severity: "refuse",
+  rule: "a drain evicts a pod that no controller recreates only if the pod or its owner is acknowledged by name",
+  repair: "save any data that you need, then acknowledge the pod as namespace/name",
+});
+
+const DRAIN_EMPTYDIR = defineRule({
+  code: "DRAIN-EMPTYDIR",
+  severity: "refuse",
+  rule: "a drain deletes emptyDir data only if the pod or its owner is acknowledged by name",
+  repair:
+    "save any data that you need, then acknowledge the pod as namespace/name or its owner as namespace/Kind/name",
+});
+
+const DRAIN_ACKNOWLEDGED = defineRule({
+  code: "DRAIN-ACKNOWLEDGED",
+  severity: "warn",
+  rule: "an acknowledged pod is evicted even though the pod or its emptyDir data is lost",
+  repair: "no action is needed if you still accept the loss",
+});
+
+// Pod names change, so the acknowledgement may have been meant for an earlier replica.
+const DRAIN_ACK_UNKNOWN = defineRule({
+  code: "DRAIN-ACK-UNKNOWN",
+  severity: "warn",
+  rule: "an acknowledgement names a pod on the nodes to drain, or that pod's owner",
+  repair:
+    "write the acknowledgement as namespace/name, or namespace/Kind/name for an owner; remove it if the pod is gone",
+});
 
 export type Behaviour = "evict" | "skip" | "refuse";
 
 export interface PodDecision {
   readonly pod: PodFacts;
   readonly behaviour: Behaviour;
-  /** For people, e.g. `has no controller and will not come back`. */
+  /** Shown to the user, e.g. `has no controller and will not come back`. */
   readonly reason: string;
   /** Name of the filter that decided, e.g. `daemon-set`. */
   readonly by: string;
-  /** The pod is not evicted, but the node is not empty before it is gone (it is terminating already). */
+  /** The pod is already terminating. It needs no eviction, but the node is not empty until it is gone. */
   readonly waitFor: boolean;
-  /** `namespace/Kind/name` of the workload that would make its replacement; null where there is none. */
+  /** `namespace/Kind/name` of the workload that would replace the pod; null if there is none. */
   readonly owner: string | null;
 }
 
-export interface DrainSettings {
+export interface FilterSettings {
   /**
-   * Pods, as `namespace/name`, or all pods of an owner, as `namespace/Kind/name`, whose loss of existence or of emptyDir
-   * data is accepted.
+   * Pods (`namespace/name`) and owners (`namespace/Kind/name`) for which the user accepts losing the pod or its
+   * emptyDir data.
    */
   readonly acknowledged?: readonly string[];
-  /** To see who owns a pod, and whether its DaemonSet still exists; null when the workloads were not read. */
+  /** Used to find a pod's owner and to check that its DaemonSet still exists. Null if workloads were not read. */
   readonly workloads: readonly WorkloadFacts[] | null;
 }
 
@@ -38,14 +69,14 @@ export interface DrainBuckets {
   readonly evict: readonly PodDecision[];
   readonly skip: readonly PodDecision[];
   readonly refuse: readonly PodDecision[];
-  /** Those of `skip` whose end is waited for. */
+  /** The pods in `skip` that the drain must wait for. */
   readonly waitFor: readonly PodDecision[];
 }
 
 export const podKey = ({ namespace, name }: Pick<PodFacts, "namespace" | "name">): string =>
   `${namespace}/${name}`;
 
-/** A stop ends the chain; objections are collected, so that one acknowledgement is given knowing all of them. */
+/** A stop ends the chain. Objections are collected, so that the user sees all of them before acknowledging the pod. */
 type Verdict =
   | {
       readonly kind: "stop";
@@ -53,16 +84,16 @@ type Verdict =
       readonly reason: string;
       readonly waitFor?: boolean;
     }
-  | { readonly kind: "object"; readonly reason: string }
+  | { readonly kind: "objection"; readonly reason: string }
   | null;
 
 interface Filter {
   readonly name: string;
-  readonly judge: (pod: PodFacts, context: Context) => Verdict;
+  readonly verdictFor: (pod: PodFacts, context: Context) => Verdict;
 }
 
 interface Context {
-  /** Knows nobody where the workloads were not read. */
+  /** Empty if workloads were not read. */
   readonly owners: Owners;
   readonly workloadsRead: boolean;
 }
@@ -74,53 +105,54 @@ const skip = (reason: string, waitFor = false): Verdict => ({
   waitFor,
 });
 
-/** In this order: what needs no eviction at all comes before what speaks against one. */
+/** Order matters: filters that skip a pod come before filters that object to its eviction. */
 const FILTERS: readonly Filter[] = [
   {
     name: "mirror",
-    judge: (pod) =>
+    verdictFor: (pod) =>
       pod.mirror || pod.controller?.kind === "Node"
         ? skip("static pod: the kubelet runs it from a file")
         : null,
   },
   {
-    // Nothing runs in it; it goes with its node, and its logs stay readable until then.
+    // The pod is deleted with its node, and its logs stay readable until then.
     name: "finished",
-    judge: ({ phase }) => (phase === "Succeeded" || phase === "Failed" ? skip(`finished (${phase})`) : null),
+    verdictFor: ({ phase }) =>
+      phase === "Succeeded" || phase === "Failed" ? skip(`finished (${phase})`) : null,
   },
-  { name: "daemon-set", judge: judgeDaemonSet },
+  { name: "daemon-set", verdictFor: daemonSetVerdict },
   {
     name: "terminating",
-    judge: ({ terminating }) => (terminating ? skip("is being deleted already", true) : null),
+    verdictFor: ({ terminating }) => (terminating ? skip("is already being deleted", true) : null),
   },
   {
     name: "unmanaged",
-    judge: ({ controller }) =>
-      controller === null ? { kind: "object", reason: "has no controller and will not come back" } : null,
+    verdictFor: ({ controller }) =>
+      controller === null ? { kind: "objection", reason: "has no controller and will not come back" } : null,
   },
   {
     name: "empty-dir",
-    judge: ({ emptyDirs }) =>
+    verdictFor: ({ emptyDirs }) =>
       emptyDirs.length === 0
         ? null
-        : { kind: "object", reason: `its emptyDir data is lost (${emptyDirs.join(", ")})` },
+        : { kind: "objection", reason: `its emptyDir data is lost (${emptyDirs.join(", ")})` },
   },
 ];
 
-/** Its controller would put the pod back at once, cordon or not. A pod left over from a deleted DaemonSet has none. */
-function judgeDaemonSet({ controller, namespace }: PodFacts, { owners, workloadsRead }: Context): Verdict {
+/** A DaemonSet recreates its pod immediately, even on a cordoned node. A pod orphaned by a deleted DaemonSet is lost. */
+function daemonSetVerdict({ controller, namespace }: PodFacts, { owners, workloadsRead }: Context): Verdict {
   if (controller?.kind !== "DaemonSet") return null;
   if (!workloadsRead || owners.has(namespace, "DaemonSet", controller.name)) {
     return skip("belongs to a DaemonSet, which runs on cordoned nodes too");
   }
   return {
-    kind: "object",
+    kind: "objection",
     reason: `its DaemonSet ${controller.name} no longer exists, so it will not come back`,
   };
 }
 
-/** Each pod in exactly one of `evict`, `skip`, `refuse`, in the order given. */
-export function classifyPods(pods: readonly PodFacts[], settings: DrainSettings): DrainBuckets {
+/** Puts each pod in exactly one of `evict`, `skip` and `refuse`, keeping the order. */
+export function classifyPods(pods: readonly PodFacts[], settings: FilterSettings): DrainBuckets {
   const acknowledged = new Set(settings.acknowledged ?? []);
   const context = {
     owners: new Owners(settings.workloads ?? []),
@@ -141,8 +173,8 @@ function decide(pod: PodFacts, context: Context, acknowledged: ReadonlySet<strin
   const owner = top === null ? null : `${top.namespace}/${top.kind}/${top.name}`;
   const reasons: string[] = [];
   let by = "none";
-  for (const { name, judge } of FILTERS) {
-    const verdict = judge(pod, context);
+  for (const { name, verdictFor } of FILTERS) {
+    const verdict = verdictFor(pod, context);
     if (verdict === null) continue;
     if (verdict.kind === "stop") {
       const { behaviour, reason, waitFor = false } = verdict;
@@ -167,48 +199,35 @@ function decide(pod: PodFacts, context: Context, acknowledged: ReadonlySet<strin
     : { pod, behaviour: "refuse", reason, by, waitFor: false, owner };
 }
 
-/**
- * One refusal per refused pod; a warning per acknowledged one, which is a loss all the same, and per acknowledgement
- * that fits no pod (names of replicas change, so it may have been meant for an earlier one).
- */
 export function drainFindings(buckets: DrainBuckets, acknowledged: readonly string[] = []): Finding[] {
-  const rule =
-    "a drain deletes nothing that no controller brings back, unless that pod, or its owner, is acknowledged by name";
   const decisions = [...buckets.evict, ...buckets.skip, ...buckets.refuse];
   const known = new Set(
     decisions.flatMap(({ pod, owner }) => [podKey(pod), ...(owner === null ? [] : [owner])]),
   );
   return [
-    ...buckets.refuse.map(({ pod, reason, by, owner }): Finding => ({
-      code: by === "empty-dir" ? "DRAIN-EMPTYDIR" : "DRAIN-UNMANAGED",
-      severity: "refuse",
-      subject: `pod ${podKey(pod)}`,
-      message: `${reason}${pod.nodeName === null ? "" : ` (on node ${pod.nodeName})`}`,
-      rule,
-      repair:
-        `save what is worth keeping, then acknowledge "${podKey(pod)}"` +
-        (owner === null ? ", or have its owner remove it" : `, or "${owner}" for all pods of its owner`),
-    })),
+    ...buckets.refuse.map(({ pod, reason, by, owner }) =>
+      (by === "empty-dir" ? DRAIN_EMPTYDIR : DRAIN_UNMANAGED)(
+        `pod ${podKey(pod)}`,
+        `${reason}${pod.nodeName === null ? "" : ` (on node ${pod.nodeName})`}`,
+        {
+          repair:
+            `save any data that you need, then acknowledge "${podKey(pod)}"` +
+            (owner === null
+              ? ", or ask its owner to remove it"
+              : `, or "${owner}" for all pods of its owner`),
+        },
+      ),
+    ),
     ...buckets.evict
       .filter(({ by }) => by === "acknowledged")
-      .map(({ pod, reason }): Finding => ({
-        code: "DRAIN-ACKNOWLEDGED",
-        severity: "warn",
-        subject: `pod ${podKey(pod)}`,
-        message: reason,
-        rule,
-        repair: "nothing, if that is still meant",
-      })),
+      .map(({ pod, reason }) => DRAIN_ACKNOWLEDGED(`pod ${podKey(pod)}`, reason)),
     ...acknowledged
       .filter((key) => !known.has(key))
-      .map((key): Finding => ({
-        code: "DRAIN-ACK-UNKNOWN",
-        severity: "warn",
-        subject: `acknowledgement ${key}`,
-        message: `no such pod is on the nodes to drain${didYouMean(key, [...known])}`,
-        rule,
-        repair:
-          "write it as namespace/name, or namespace/Kind/name for an owner; take it away if the pod is gone",
-      })),
+      .map((key) =>
+        DRAIN_ACK_UNKNOWN(
+          `acknowledgement ${key}`,
+          `no such pod is on the nodes to drain${didYouMean(key, known)}`,
+        ),
+      ),
   ];
 }

@@ -1,15 +1,16 @@
 /**
- * How a drain would go: a discrete-event simulation in virtual seconds that lets a pod leave exactly when the eviction
- * API would. All nodes named are cordoned before the first eviction, so substitutes start elsewhere and each pod moves once.
+ * Forecasts a drain with a discrete-event simulation in virtual seconds. A pod is evicted exactly when the eviction API
+ * would allow it. All nodes are cordoned before the first eviction, so replacement pods start elsewhere and each pod
+ * moves once.
  */
 
 import {
   type ForecastSettings,
-  type Gate,
-  type Leaving,
+  type BudgetWork,
+  type PodWork,
   type StuckPod,
-  type Work,
-  prepare,
+  type DrainWork,
+  drainWork,
 } from "./work.ts";
 import { Heap } from "../support/heap.ts";
 import type { Inventory } from "../inventory.ts";
@@ -23,19 +24,22 @@ export interface Eviction {
   /** Virtual seconds since the start. */
   readonly at: number;
   readonly goneAt: number;
-  /** Null, as with the next one, where no substitute comes, or where the pod was not ready and its substitute is not counted on either. */
-  readonly substituteMadeAt: number | null;
-  readonly substituteReadyAt: number | null;
-  /** `namespace/name` of the budget over it, or its workload where that has none (`Deployment shop/web`); null if nothing counts. */
+  /** Both times are null if the pod is not replaced, or if it was not Ready and so its replacement may not be either. */
+  readonly replacementCreatedAt: number | null;
+  readonly replacementReadyAt: number | null;
+  /**
+   * The pod's PodDisruptionBudget (`namespace/name`), or else its workload (`Deployment shop/web`). Null if neither
+   * limits it.
+   */
   readonly budget: string | null;
-  /** How long the budget kept it after its node's turn had come. */
+  /** How long the budget delayed the eviction after the node's drain started. */
   readonly waitedSeconds: number;
 }
 
 export interface NodeForecast {
   readonly node: string;
   readonly pods: number;
-  /** Null for a node whose turn never comes, because those before it never get empty. */
+  /** Null if the node's drain never starts, because earlier nodes never become empty. */
   readonly startsAt: number | null;
   /** Null when a pod never leaves it. */
   readonly emptyAt: number | null;
@@ -45,17 +49,17 @@ export interface BudgetForecast {
   /** As in {@link Eviction}. */
   readonly budget: string;
   readonly pods: number;
-  /** Most evictions at one time with all its pods healthy. */
+  /** The most concurrent evictions that the budget allows when all its pods are healthy. */
   readonly atOnce: number;
-  /** Evictions that had to wait for it. */
+  /** Number of evictions that the budget delayed. */
   readonly waits: number;
   readonly longestWaitSeconds: number;
   readonly lastEvictionAt: number | null;
 }
 
-/** Evictions that come together. */
+/** Evictions that are close together in time. */
 export interface Wave {
-  /** Of the first. */
+  /** Time of the first eviction. */
   readonly at: number;
   readonly evictions: readonly Eviction[];
 }
@@ -66,42 +70,44 @@ export interface Forecast {
   readonly nodes: readonly NodeForecast[];
   /** Budgets with a pod on these nodes, longest wait first. */
   readonly budgets: readonly BudgetForecast[];
-  /** What keeps nodes from getting empty. Empty when the drain ends. */
+  /** Pods that are never evicted. Empty if the drain finishes. */
   readonly stuck: readonly StuckPod[];
-  /** Until all nodes are empty and every substitute is Ready, as far as the drain gets. */
+  /** Time until all nodes are empty and every replacement pod is Ready, or until the drain gets stuck. */
   readonly expectedSeconds: number;
-  /** The same with all nodes at once, and controllers without a limit: no order or width of the drain can beat the budgets. */
+  /** The lower bound that the budgets set: all nodes drain at once, and controllers have no rate limit. */
   readonly shortestSeconds: number;
 }
 
-/** Follows `nodeOrder`; names that are not in the inventory are ignored. @throws RangeError for settings that make no sense. */
+/** Drains in `nodeOrder`, ignoring names that are not in the inventory. @throws RangeError for invalid settings. */
 export function forecastDrain(
   inventory: Inventory,
   nodeOrder: readonly string[],
   settings: ForecastSettings,
 ): Forecast {
   if (!Number.isInteger(settings.maxNodesAtOnce) || settings.maxNodesAtOnce < 1) {
-    throw new RangeError(`maxNodesAtOnce is a whole number from 1, not ${settings.maxNodesAtOnce}`);
+    throw new RangeError(
+      `maxNodesAtOnce must be a whole number of at least 1, not ${settings.maxNodesAtOnce}`,
+    );
   }
   if (!(settings.readySeconds >= 0) || !(settings.terminationSeconds >= 0)) {
-    throw new RangeError("readySeconds and terminationSeconds are numbers from 0");
+    throw new RangeError("readySeconds and terminationSeconds must be numbers of at least 0");
   }
-  const work = prepare(inventory, nodeOrder, settings);
+  const work = drainWork(inventory, nodeOrder, settings);
   const forecast = simulate(work, settings);
-  const width = Math.max(1, work.nodes.length);
-  const widest =
-    settings.maxNodesAtOnce >= width && work.pace === null
+  const nodeCount = Math.max(1, work.nodes.length);
+  const unlimited =
+    settings.maxNodesAtOnce >= nodeCount && work.creationRate === null
       ? forecast
-      : simulate({ ...work, pace: null }, { ...settings, maxNodesAtOnce: width });
-  return { ...forecast, shortestSeconds: Math.min(widest.expectedSeconds, forecast.expectedSeconds) };
+      : simulate({ ...work, creationRate: null }, { ...settings, maxNodesAtOnce: nodeCount });
+  return { ...forecast, shortestSeconds: Math.min(unlimited.expectedSeconds, forecast.expectedSeconds) };
 }
 
-/** @param apart  seconds: what comes sooner than this after the first of a wave belongs to it */
-export function waves({ evictions }: Pick<Forecast, "evictions">, apart = 1): Wave[] {
+/** @param windowSeconds a wave holds the evictions that follow its first one within this time */
+export function waves({ evictions }: Pick<Forecast, "evictions">, windowSeconds = 1): Wave[] {
   const found: { readonly at: number; readonly evictions: Eviction[] }[] = [];
   for (const eviction of evictions) {
     const last = found.at(-1);
-    if (last !== undefined && eviction.at < last.at + apart) last.evictions.push(eviction);
+    if (last !== undefined && eviction.at < last.at + windowSeconds) last.evictions.push(eviction);
     else found.push({ at: eviction.at, evictions: [eviction] });
   }
   return found;
@@ -112,12 +118,15 @@ type Event =
   | { readonly at: number; readonly kind: "ready"; readonly budget: number | null };
 
 interface Waiting {
-  readonly pod: Leaving;
+  readonly pod: PodWork;
   readonly since: number;
 }
 
-/** One run. `shortestSeconds` is filled in by the caller. */
-function simulate({ nodes, budgets, stuck, pace }: Work, { maxNodesAtOnce }: ForecastSettings): Forecast {
+/** The caller fills in `shortestSeconds`. */
+function simulate(
+  { nodes, budgets, stuck, creationRate }: DrainWork,
+  { maxNodesAtOnce }: ForecastSettings,
+): Forecast {
   const events = new Heap<Event>((a, b) => a.at - b.at);
   const healthy = budgets.map((budget) => budget.healthy);
   const queues = budgets.map((): { ready: Waiting[]; unready: Waiting[]; next: number } => ({
@@ -129,56 +138,61 @@ function simulate({ nodes, budgets, stuck, pace }: Work, { maxNodesAtOnce }: For
   const startsAt = nodes.map((): number | null => null);
   const emptyAt = nodes.map((): number | null => null);
   const evictions: Eviction[] = [];
-  const makers = new Makers(pace);
-  let opened = 0;
-  let open = 0;
+  const limiter = new RateLimiter(creationRate);
+  let started = 0;
+  let active = 0;
   let end = 0;
 
   const evict = ({ pod, since }: Waiting, now: number): void => {
-    const { substitute } = pod;
-    const substituteMadeAt =
-      substitute === null ? null : makers.turn(substitute.maker, now + substitute.madeAfter);
-    const substituteReadyAt =
-      substitute === null || substituteMadeAt === null ? null : substituteMadeAt + substitute.readyAfter;
+    const { replacement } = pod;
+    const replacementCreatedAt =
+      replacement === null
+        ? null
+        : limiter.reserve(replacement.controllerKind, now + replacement.createdAfter);
+    const replacementReadyAt =
+      replacement === null || replacementCreatedAt === null
+        ? null
+        : replacementCreatedAt + replacement.readyAfter;
     const goneAt = now + pod.terminationSeconds;
     events.push({ at: goneAt, kind: "gone", node: pod.node });
     if (pod.budget !== null && pod.ready) {
       healthy[pod.budget] = (healthy[pod.budget] ?? 0) - 1;
     }
-    if (substituteReadyAt !== null) events.push({ at: substituteReadyAt, kind: "ready", budget: pod.budget });
-    end = Math.max(end, goneAt, substituteReadyAt ?? 0);
+    if (replacementReadyAt !== null)
+      events.push({ at: replacementReadyAt, kind: "ready", budget: pod.budget });
+    end = Math.max(end, goneAt, replacementReadyAt ?? 0);
     evictions.push({
       pod: pod.key,
       node: nodes[pod.node]?.name ?? "",
       at: now,
       goneAt,
-      substituteMadeAt,
-      substituteReadyAt,
+      replacementCreatedAt,
+      replacementReadyAt,
       budget: pod.budget === null ? null : (budgets[pod.budget]?.key ?? null),
       waitedSeconds: now - since,
     });
   };
 
   /** Grants what the budget allows now, as `checkAndDecrement` would; a pod that is not ready costs nothing. */
-  const serve = (number: number, now: number): void => {
+  const evictAllowed = (number: number, now: number): void => {
     const budget = budgets[number];
     const queue = queues[number];
     if (budget === undefined || queue === undefined) return;
     const count = (): number => healthy[number] ?? 0;
-    const met = budget.closed === null && budget.desired > 0 && count() >= budget.desired;
-    const spare = budget.closed === null && count() > budget.desired;
-    if (budget.unreadyFree || met || spare) {
+    const met = budget.blocked === null && budget.desired > 0 && count() >= budget.desired;
+    const spare = budget.blocked === null && count() > budget.desired;
+    if (budget.allowsUnready || met || spare) {
       for (const waiting of queue.unready.splice(0)) evict(waiting, now);
     }
-    while (budget.closed === null && count() > budget.desired && queue.next < queue.ready.length) {
+    while (budget.blocked === null && count() > budget.desired && queue.next < queue.ready.length) {
       const waiting = queue.ready[queue.next++];
       if (waiting !== undefined) evict(waiting, now);
     }
   };
 
-  const openNodes = (now: number): void => {
-    while (open < maxNodesAtOnce && opened < nodes.length) {
-      const number = opened++;
+  const startNodes = (now: number): void => {
+    while (active < maxNodesAtOnce && started < nodes.length) {
+      const number = started++;
       const node = nodes[number];
       if (node === undefined) break;
       startsAt[number] = now;
@@ -186,7 +200,7 @@ function simulate({ nodes, budgets, stuck, pace }: Work, { maxNodesAtOnce }: For
         emptyAt[number] = now;
         continue;
       }
-      open++;
+      active++;
       const touched = new Set<number>();
       for (const pod of node.pods) {
         if (pod.budget === null) {
@@ -196,7 +210,7 @@ function simulate({ nodes, budgets, stuck, pace }: Work, { maxNodesAtOnce }: For
         touched.add(pod.budget);
         queues[pod.budget]?.[pod.ready ? "ready" : "unready"].push({ pod, since: now });
       }
-      for (const budget of touched) serve(budget, now);
+      for (const budget of touched) evictAllowed(budget, now);
     }
   };
 
@@ -206,31 +220,31 @@ function simulate({ nodes, budgets, stuck, pace }: Work, { maxNodesAtOnce }: For
       end = Math.max(end, at);
     }
   });
-  openNodes(0);
+  startNodes(0);
   for (let event = events.pop(); event !== undefined; event = events.pop()) {
     if (event.kind === "ready") {
       const { at, budget } = event;
       if (budget !== null) {
         healthy[budget] = (healthy[budget] ?? 0) + 1;
-        serve(budget, at);
+        evictAllowed(budget, at);
       }
       continue;
     }
     const { at, node } = event;
     left[node] = (left[node] ?? 0) - 1;
-    // A pod that was on its way out may leave before its node's turn comes.
+    // A pod that was already terminating may be gone before its node's drain starts.
     if (left[node] === 0 && startsAt[node] !== null) {
       emptyAt[node] = at;
-      open--;
-      openNodes(at);
+      active--;
+      startNodes(at);
     }
   }
 
-  const held = queues.flatMap((queue, number) =>
+  const blockedPods = queues.flatMap((queue, number) =>
     [...queue.ready.slice(queue.next), ...queue.unready].map(({ pod }): StuckPod => ({
       pod: pod.key,
       node: nodes[pod.node]?.name ?? "",
-      why: whyHeld(budgets[number], healthy[number] ?? 0),
+      why: whyBlocked(budgets[number], healthy[number] ?? 0),
     })),
   );
   return {
@@ -246,43 +260,43 @@ function simulate({ nodes, budgets, stuck, pace }: Work, { maxNodesAtOnce }: For
       nodes.flatMap((node) => node.pods),
       evictions,
     ),
-    stuck: [...stuck, ...held],
+    stuck: [...stuck, ...blockedPods],
     expectedSeconds: end,
     shortestSeconds: end,
   };
 }
 
-/** The stock burst of 30 requests goes to a stock pace of 20 a second; others are set in the same proportion. */
+/** By default a controller has a burst of 30 requests at 20 per second. Other rates are assumed to keep that ratio. */
 const BURST_SECONDS = 1.5;
 
-/** Controllers, each with as many requests a second as it may make and no more. */
-class Makers {
-  readonly #pace: number | null;
+/** Limits how fast each kind of controller creates pods. */
+class RateLimiter {
+  readonly #creationRate: number | null;
   readonly #next = new Map<string, number>();
 
-  constructor(pace: number | null) {
-    this.#pace = pace;
+  constructor(creationRate: number | null) {
+    this.#creationRate = creationRate;
   }
 
-  /** When the next substitute of this kind is made that could be made at `at`. */
-  turn(maker: string, at: number): number {
-    if (this.#pace === null) return at;
-    const free = Math.max(this.#next.get(maker) ?? 0, at - BURST_SECONDS);
-    this.#next.set(maker, free + 1 / this.#pace);
+  /** Returns the earliest time from `at` on when this controller can create another pod. */
+  reserve(controllerKind: string, at: number): number {
+    if (this.#creationRate === null) return at;
+    const free = Math.max(this.#next.get(controllerKind) ?? 0, at - BURST_SECONDS);
+    this.#next.set(controllerKind, free + 1 / this.#creationRate);
     return Math.max(at, free);
   }
 }
 
-function whyHeld(budget: Gate | undefined, healthy: number): string {
-  if (budget === undefined) return "is held";
-  return budget.closed === null
-    ? `budget ${budget.key} has ${healthy} healthy pods and wants ${budget.desired}`
-    : `budget ${budget.key}: ${budget.closed}`;
+function whyBlocked(budget: BudgetWork | undefined, healthy: number): string {
+  if (budget === undefined) return "is blocked";
+  return budget.blocked === null
+    ? `budget ${budget.key} has ${healthy} healthy pods and needs ${budget.desired}`
+    : `budget ${budget.key}: ${budget.blocked}`;
 }
 
 function summarise(
-  budgets: readonly Gate[],
-  pods: readonly Leaving[],
+  budgets: readonly BudgetWork[],
+  pods: readonly PodWork[],
   evictions: readonly Eviction[],
 ): BudgetForecast[] {
   const counts = budgets.map(() => 0);

@@ -1,20 +1,22 @@
-/** What a drain adds to the nodes that take the pods, and how many start there at the same time. */
+/** The load that a drain adds to the remaining nodes, and how many pods start on them at the same time. */
 
 import { podKey } from "./filters.ts";
 import type { Forecast } from "./forecast.ts";
 import { seconds } from "./forecast-text.ts";
 import type { Inventory, NodeFacts, Resources } from "../inventory.ts";
+import { fraction, NO_CAPACITY, plus, usageOf, usesCapacity } from "../placement/capacity.ts";
+import { counted } from "../support/text.ts";
 
 export interface AddedLoad {
-  /** That can take pods now. */
+  /** Number of nodes that can accept pods now. */
   readonly nodes: number;
-  /** Pods that come; those without a substitute don't. */
+  /** Number of replacement pods. */
   readonly pods: number;
-  /** Most of them that are started and not Ready yet at one moment: images are pulled and caches filled all at once. */
+  /** Peak number of pods that are created but not yet Ready. They all pull images and fill caches at once. */
   readonly startingAtOnce: number;
-  /** When that is, in virtual seconds. */
+  /** Time of that peak, in virtual seconds. */
   readonly busiestAt: number;
-  /** Requests of all pods there, before and after, as a part of what the nodes have to give. Null: not read. */
+  /** Requests on these nodes before and after the drain, as a fraction of allocatable. Null if not read. */
   readonly requests: Readonly<Record<"cpu" | "memory", Change>> | null;
 }
 
@@ -23,34 +25,34 @@ interface Change {
   readonly after: number;
 }
 
-/** @param nodes  where the substitutes go; cordoned ones and those that are not Ready take none */
+/** @param nodes the nodes for the replacement pods; cordoned and NotReady nodes are ignored */
 export function addedLoad(
   inventory: Inventory,
   { evictions }: Pick<Forecast, "evictions">,
   nodes: readonly NodeFacts[],
 ): AddedLoad {
-  const taking = nodes.filter(({ ready, unschedulable }) => ready && !unschedulable);
-  const coming = evictions.filter(({ substituteReadyAt }) => substituteReadyAt !== null);
+  const schedulable = nodes.filter(({ ready, unschedulable }) => ready && !unschedulable);
+  const replaced = evictions.filter(({ replacementReadyAt }) => replacementReadyAt !== null);
   return {
-    nodes: taking.length,
-    pods: coming.length,
+    nodes: schedulable.length,
+    pods: replaced.length,
     ...busiest(
-      coming.map(({ substituteMadeAt }) => substituteMadeAt ?? 0).sort((a, b) => a - b),
-      coming.map(({ substituteReadyAt }) => substituteReadyAt ?? 0).sort((a, b) => a - b),
+      replaced.map(({ replacementCreatedAt }) => replacementCreatedAt ?? 0).sort((a, b) => a - b),
+      replaced.map(({ replacementReadyAt }) => replacementReadyAt ?? 0).sort((a, b) => a - b),
     ),
-    requests: requestsOf(inventory, new Set(coming.map(({ pod }) => pod)), taking),
+    requests: requestsOf(inventory, new Set(replaced.map(({ pod }) => pod)), schedulable),
   };
 }
 
-/** Both in order. */
+/** Both lists must be sorted. */
 function busiest(
-  madeAt: readonly number[],
+  createdAt: readonly number[],
   readyAt: readonly number[],
 ): Pick<AddedLoad, "startingAtOnce" | "busiestAt"> {
   let most = 0;
   let when = 0;
   let ready = 0;
-  for (const [index, startedAt] of madeAt.entries()) {
+  for (const [index, startedAt] of createdAt.entries()) {
     while ((readyAt[ready] ?? Infinity) <= startedAt) ready++;
     const starting = index + 1 - ready;
     if (starting > most) [most, when] = [starting, startedAt];
@@ -60,48 +62,40 @@ function busiest(
 
 function requestsOf(
   { pods }: Inventory,
-  coming: ReadonlySet<string>,
+  replaced: ReadonlySet<string>,
   nodes: readonly NodeFacts[],
 ): AddedLoad["requests"] {
   const names = new Set(nodes.map(({ name }) => name));
-  const room = { cpuMillis: 0, memoryBytes: 0 };
+  let total = NO_CAPACITY;
   for (const { allocatable } of nodes) {
     if (allocatable === undefined) return null;
-    add(room, allocatable);
+    total = plus(total, allocatable);
   }
-  const [there, added] = [
-    { cpuMillis: 0, memoryBytes: 0 },
-    { cpuMillis: 0, memoryBytes: 0 },
-  ];
+  let [existing, added] = [NO_CAPACITY, NO_CAPACITY];
   for (const pod of pods) {
-    const comes = coming.has(podKey(pod));
-    const stands = pod.nodeName !== null && names.has(pod.nodeName);
-    if ((!comes && !stands) || pod.phase === "Succeeded" || pod.phase === "Failed") continue;
+    const moves = replaced.has(podKey(pod));
+    const stays = pod.nodeName !== null && names.has(pod.nodeName);
+    if ((!moves && !stays) || !usesCapacity(pod)) continue;
     if (pod.requests === undefined) return null;
-    add(comes ? added : there, pod.requests);
+    if (moves) added = plus(added, usageOf(pod));
+    else existing = plus(existing, usageOf(pod));
   }
-  const change = (of: keyof Resources): Change => ({
-    before: room[of] === 0 ? 0 : there[of] / room[of],
-    after: room[of] === 0 ? 0 : (there[of] + added[of]) / room[of],
+  const change = (resource: keyof Resources): Change => ({
+    before: fraction(existing[resource], total[resource]),
+    after: fraction(existing[resource] + added[resource], total[resource]),
   });
   return { cpu: change("cpuMillis"), memory: change("memoryBytes") };
 }
 
-function add(sum: { cpuMillis: number; memoryBytes: number }, more: Resources): void {
-  sum.cpuMillis += more.cpuMillis;
-  sum.memoryBytes += more.memoryBytes;
-}
-
-/** One or two lines for people. */
 export function loadText({ nodes, pods, startingAtOnce, busiestAt, requests }: AddedLoad): string[] {
   if (pods === 0) return [];
   const change = ({ before, after }: Change): string => `from ${percent(before)} to ${percent(after)}`;
   return [
-    `  added to ${nodes} other node${nodes === 1 ? "" : "s"}: ${pods} pod${pods === 1 ? "" : "s"}, at most ` +
+    `  added to ${counted(nodes, "other node")}: ${counted(pods, "pod")}, at most ` +
       `${startingAtOnce} starting at the same time (after ${seconds(busiestAt)})`,
     ...(requests === null
       ? []
-      : [`  requests there: CPU ${change(requests.cpu)}, memory ${change(requests.memory)}`]),
+      : [`  requests on those nodes: CPU ${change(requests.cpu)}, memory ${change(requests.memory)}`]),
   ];
 }
 

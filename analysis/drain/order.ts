@@ -1,21 +1,21 @@
-/** In which order to drain nodes, a few at a time, so that no budget is left without something to do. */
+/** Orders the nodes of a drain so that no PodDisruptionBudget sits idle. */
 
 import { forecastDrain, type ForecastSettings } from "./forecast.ts";
-import { prepare, type Work } from "./work.ts";
+import { drainWork, type DrainWork } from "./work.ts";
 import type { Inventory } from "../inventory.ts";
 
 /**
- * Of the given order and one that takes nodes by their slowest budgets first: the one that is forecast to end earlier,
- * the given one where they are equal. Names that are not in the inventory come last.
+ * Forecasts the given order and an order that puts the slowest budgets first, and returns the faster one. The given
+ * order wins a tie. In the other order, names that are not in the inventory come last.
  */
 export function drainOrder(
   inventory: Inventory,
   nodes: readonly string[],
   settings: ForecastSettings,
 ): readonly string[] {
-  // With all of them at once there is no order.
+  // Order does not matter if all nodes drain at once.
   if (settings.maxNodesAtOnce >= nodes.length) return nodes;
-  const bySlowest = slowestFirst(prepare(inventory, nodes, settings), nodes);
+  const bySlowest = slowestFirst(drainWork(inventory, nodes, settings), nodes);
   const seconds = (order: readonly string[]): number => {
     const { expectedSeconds, stuck } = forecastDrain(inventory, order, settings);
     return stuck.length > 0 ? Number.POSITIVE_INFINITY : expectedSeconds;
@@ -24,10 +24,10 @@ export function drainOrder(
 }
 
 /**
- * A budget's work is its pods by how many may go at once. The node that holds most of the slowest budget's work comes
- * first; what it does is taken off, and so on: list scheduling by the longest path that is left.
+ * List scheduling by the longest remaining path. A budget's work is its number of pods divided by the evictions it
+ * allows at once. Each step picks the node with the most work of the slowest budgets, then subtracts that work.
  */
-function slowestFirst({ nodes, budgets }: Work, given: readonly string[]): string[] {
+function slowestFirst({ nodes, budgets }: DrainWork, given: readonly string[]): string[] {
   const share = budgets.map(({ atOnce }) => 1 / Math.max(1, atOnce));
   const left = budgets.map(() => 0);
   for (const { pods } of nodes) {

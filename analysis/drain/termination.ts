@@ -1,107 +1,135 @@
-/** Pods whose end takes long, never comes, or leaves a gap, though nothing forbids their eviction. */
+/** Pods that may be evicted, but whose termination is slow, never finishes, or causes an outage. */
 import { unprotectedPods } from "../budgets/budgets.ts";
 import { podKey } from "./filters.ts";
-import { hold, warn, type Finding } from "../finding.ts";
+import { defineRule, type Finding } from "../finding.ts";
 import type { Inventory, PodFacts } from "../inventory.ts";
-import { lastingClaims, VolumeIndex } from "../placement/obstacles.ts";
+import { persistentClaims, VolumeIndex } from "../placement/obstacles.ts";
 import { Owners, ownerText, type TopOwner } from "../workloads/owners.ts";
 
-/** What the node controller puts on a node whose kubelet has fallen silent; one that says itself that it is not ready ends pods. */
-const SILENT = "node.kubernetes.io/unreachable";
+const DRAIN_SILENT = defineRule({
+  code: "DRAIN-SILENT",
+  severity: "hold",
+  rule: "a pod is deleted only when its kubelet confirms it, and a StatefulSet creates no replacement pod until then (Kubernetes, node shutdowns)",
+  repair:
+    "restore the node, or make sure that the machine is off and add the taint node.kubernetes.io/out-of-service",
+});
+
+const DRAIN_SLOW = defineRule({
+  code: "DRAIN-SLOW",
+  severity: "warn",
+  rule: "a node is empty only when its last pod has terminated, and the kubelet gives each pod its full grace period",
+  repair: "plan for that time, and give the drain a longer timeout",
+});
+
+const DRAIN_FINALIZER = defineRule({
+  code: "DRAIN-FINALIZER",
+  severity: "warn",
+  rule: "an object is deleted only after each finalizer is removed by the controller that set it",
+  repair: "make sure that the finalizer's controller is running, and not only on the nodes to drain",
+});
+
+const DRAIN_LEAVES_DATA = defineRule({
+  code: "DRAIN-LEAVES-DATA",
+  severity: "warn",
+  rule: "a hostPath volume without node affinity is mounted from whichever machine runs the pod (Kubernetes, hostPath)",
+  repair:
+    "copy the data to a volume that can move before the drain, unless every node has the same data at that path (a shared mount)",
+});
+
+const DRAIN_SINGLE = defineRule({
+  code: "DRAIN-SINGLE",
+  severity: "warn",
+  rule: "an eviction never starts a replacement pod first (kubernetes#66811)",
+  repair: "raise the workload's replicas to 2 during the drain, or accept the gap",
+});
+
+/** The node controller sets this taint when a kubelet stops reporting. A kubelet that reports NotReady still terminates pods. */
+const UNREACHABLE_TAINT = "node.kubernetes.io/unreachable";
 
 /** @param waitedFor all pods that have to be gone before a node is empty */
 export function silentNodeFindings({ nodes }: Inventory, waitedFor: readonly PodFacts[]): Finding[] {
   return nodes
-    .filter(({ taints }) => taints.some(({ key }) => key === SILENT))
+    .filter(({ taints }) => taints.some(({ key }) => key === UNREACHABLE_TAINT))
     .flatMap(({ name }) => {
       const pods = waitedFor.filter(({ nodeName }) => nodeName === name);
       if (pods.length === 0) return [];
       return [
-        hold(
-          "DRAIN-SILENT",
+        DRAIN_SILENT(
           `Node ${name}`,
-          `its kubelet does not answer: what is evicted from it stays Terminating (pods: ${pods.length})`,
-          "a pod is gone when its kubelet says so, and a StatefulSet makes no substitute before (Kubernetes, node shutdowns)",
-          `bring it back; or see that the machine is off, and then kubectl taint node ${name} node.kubernetes.io/out-of-service=nodeshutdown:NoExecute`,
+          `its kubelet does not answer, so evicted pods stay Terminating (pods: ${pods.length})`,
+          {
+            repair: `restore the node, or make sure that the machine is off and run kubectl taint node ${name} node.kubernetes.io/out-of-service=nodeshutdown:NoExecute`,
+          },
         ),
       ];
     });
 }
 
-/** In seconds. A drain with the usual pods is done in less. */
-const LONG_GRACE = 600;
+/** A typical drain takes less time than this. */
+const LONG_GRACE_SECONDS = 600;
 
-/** @param waitedFor as above: those that leave, and those that are being deleted already */
+/** @param waitedFor the evicted pods, and pods that are already being deleted */
 export function endFindings(
   inventory: Inventory,
-  leaving: readonly PodFacts[],
+  evicted: readonly PodFacts[],
   waitedFor: readonly PodFacts[],
 ): Finding[] {
   const owners = new Owners(inventory.workloads);
   return [
-    ...slow(leaving, owners),
-    ...held(waitedFor),
-    ...leftBehind(leaving, new VolumeIndex(inventory)),
-    ...alone(unprotectedPods(inventory, leaving), owners),
+    ...gracePeriodFindings(evicted, owners),
+    ...finalizerFindings(waitedFor),
+    ...hostPathFindings(evicted, new VolumeIndex(inventory)),
+    ...singleReplicaFindings(unprotectedPods(inventory, evicted), owners),
   ];
 }
 
-/** One for each workload. */
-function slow(pods: readonly PodFacts[], owners: Owners): Finding[] {
+/** Reports each workload once. */
+function gracePeriodFindings(pods: readonly PodFacts[], owners: Owners): Finding[] {
   const longest = new Map<string, PodFacts>();
   for (const pod of pods) {
     const key = `${pod.namespace}/${ownerText(owners.topOf(pod), pod)}`;
-    const known = longest.get(key)?.gracePeriodSeconds ?? LONG_GRACE;
+    const known = longest.get(key)?.gracePeriodSeconds ?? LONG_GRACE_SECONDS;
     if (pod.gracePeriodSeconds > known) longest.set(key, pod);
   }
   return [...longest.values()].map((pod) =>
-    warn(
-      "DRAIN-SLOW",
+    DRAIN_SLOW(
       `pod ${podKey(pod)}`,
-      `may take ${Math.ceil(pod.gracePeriodSeconds / 60)} minutes to end (terminationGracePeriodSeconds: ${pod.gracePeriodSeconds})`,
-      "a node is empty when its last pod has ended; the kubelet gives each its whole grace period",
-      "plan for that time, and let the command's own time limit be longer",
+      `may take ${Math.ceil(pod.gracePeriodSeconds / 60)} minutes to terminate (terminationGracePeriodSeconds: ${pod.gracePeriodSeconds})`,
     ),
   );
 }
 
-/** A Job's pods bear the finalizer of the job controller, which takes it away by itself. */
-const OWN_FINALIZERS: ReadonlySet<string> = new Set(["batch.kubernetes.io/job-tracking"]);
+/** The Job controller removes this finalizer from its pods automatically. */
+const HARMLESS_FINALIZERS: ReadonlySet<string> = new Set(["batch.kubernetes.io/job-tracking"]);
 
-const held = (pods: readonly PodFacts[]): Finding[] =>
+const finalizerFindings = (pods: readonly PodFacts[]): Finding[] =>
   pods.flatMap((pod) => {
-    const finalizers = (pod.finalizers ?? []).filter((one) => !OWN_FINALIZERS.has(one));
+    const finalizers = (pod.finalizers ?? []).filter((one) => !HARMLESS_FINALIZERS.has(one));
     if (finalizers.length === 0) return [];
     return [
-      warn(
-        "DRAIN-FINALIZER",
+      DRAIN_FINALIZER(
         `pod ${podKey(pod)}`,
-        `stays until someone has taken away ${finalizers.join(", ")}`,
-        "an object with finalizers is not gone before each of them is removed by the controller that set it",
-        "see that this controller runs, and not on the nodes to drain alone",
+        `stays until its finalizers are removed: ${finalizers.join(", ")}`,
       ),
     ];
   });
 
-/** A volume that is a folder of whatever machine its pod is on: the scheduler knows of no machine that has the data. */
-const leftBehind = (pods: readonly PodFacts[], volumes: VolumeIndex): Finding[] =>
+/** Without node affinity, the scheduler does not know which machine has a hostPath volume's data. */
+const hostPathFindings = (pods: readonly PodFacts[], volumes: VolumeIndex): Finding[] =>
   pods.flatMap((pod) =>
     volumes
-      .lasting(pod)
+      .persistent(pod)
       .filter(({ driver, nodeAffinity }) => driver === "kubernetes.io/host-path" && nodeAffinity === null)
       .map(({ name, path }) =>
-        warn(
-          "DRAIN-LEAVES-DATA",
+        DRAIN_LEAVES_DATA(
           `pod ${podKey(pod)}`,
-          `its volume ${name} is the folder ${path ?? ""} of ${pod.nodeName ?? "its node"}: elsewhere the pod finds another one, or an empty one`,
-          "a hostPath volume without node affinity is mounted from the machine that the pod is on (Kubernetes, hostPath)",
-          "nothing, if every node has the same data there (a shared mount); else copy it to a volume that can move, before the drain",
+          `its volume ${name} is the folder ${path ?? ""} of ${pod.nodeName ?? "its node"}; on another node that folder is empty or has other data`,
         ),
       ),
   );
 
-/** One for each workload of a single pod that nothing protects: it is away until its substitute is Ready. */
-function alone(pods: readonly PodFacts[], owners: Owners): Finding[] {
+/** @param pods evicted pods that no PodDisruptionBudget covers */
+function singleReplicaFindings(pods: readonly PodFacts[], owners: Owners): Finding[] {
   const single = new Map<string, readonly [PodFacts, TopOwner]>();
   for (const pod of pods) {
     const owner = owners.topOf(pod);
@@ -109,14 +137,15 @@ function alone(pods: readonly PodFacts[], owners: Owners): Finding[] {
       single.set(`${owner.namespace}/${owner.kind}/${owner.name}`, [pod, owner]);
   }
   return [...single.values()].map(([pod, owner]) =>
-    warn(
-      "DRAIN-SINGLE",
+    DRAIN_SINGLE(
       `${ownerText(owner, pod)} in ${owner.namespace}`,
-      "has one replica, and is away until its substitute is Ready",
-      "an eviction never starts a substitute first (kubernetes#66811)",
-      lastingClaims(pod).length === 0
-        ? "raise its replicas to 2 for the time of the drain, or accept the gap"
-        : "accept the gap; a second replica is no copy: it has a volume of its own, or cannot have this one on another node",
+      "has one replica, so it is down until the replacement pod is Ready",
+      persistentClaims(pod).length === 0
+        ? {}
+        : {
+            repair:
+              "accept the gap; a second replica is not a copy, because it gets a separate volume or cannot mount this one on another node",
+          },
     ),
   );
 }

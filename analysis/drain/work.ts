@@ -1,6 +1,6 @@
-/** What a drain has to do, brought into the form that the simulation in drain-forecast works on. */
+/** Turns an inventory into the input of the simulation in forecast.ts. */
 
-import { awaited } from "../budgets/operators.ts";
+import { operatorAction } from "../budgets/operators.ts";
 import {
   BudgetIndex,
   allowedDisruptions,
@@ -8,23 +8,26 @@ import {
   desiredHealthy,
   expectedPods,
   ignoresBudgets,
-  membersOf,
+  podsByBudget,
   neverAllows,
   unhealthyPolicy,
 } from "../budgets/budgets.ts";
 import { classifyPods, podKey } from "./filters.ts";
 import type { BudgetFacts, Inventory, PodFacts } from "../inventory.ts";
 import { Owners } from "../workloads/owners.ts";
-import { Disks, Makers, staying } from "../budgets/unprotected.ts";
+import { NodeBoundVolumes, ReplicatedWorkloads, podsToKeep } from "../budgets/unprotected.ts";
 
 export interface ForecastSettings {
   /** Nodes with evictions under way at the same time; the next one starts when one is empty. At least 1. */
   readonly maxNodesAtOnce: number;
-  /** Seconds from a substitute's creation until it is Ready, where no pod of its workload tells. */
+  /**
+   * Seconds from a replacement pod's creation until it is Ready. Used if no pod of the workload has a known startup
+   * time.
+   */
   readonly readySeconds: number;
   /** Seconds from an eviction until the pod is gone; a pod's own grace period caps it. */
   readonly terminationSeconds: number;
-  /** Pods, as `namespace/name`, that may be lost (see drain-filters). */
+  /** Pods, as `namespace/name`, that may be lost (see filters.ts). */
   readonly acknowledged?: readonly string[];
 }
 
@@ -34,100 +37,101 @@ export interface StuckPod {
   readonly why: string;
 }
 
-export interface Substitute {
-  /** From the eviction until its controller may make it. */
-  readonly madeAfter: number;
-  /** From then until it is Ready. */
+export interface Replacement {
+  /** Seconds from the eviction until the controller may create the pod. */
+  readonly createdAfter: number;
+  /** Seconds from creation until the pod is Ready. */
   readonly readyAfter: number;
-  /** Kind of the controller that makes it: each has requests of its own. */
-  readonly maker: string;
+  /** Each kind of controller has a separate rate limit. */
+  readonly controllerKind: string;
 }
 
-export interface Leaving {
+export interface PodWork {
   readonly key: string;
   readonly node: number;
   readonly ready: boolean;
   readonly terminationSeconds: number;
-  /** Null if none is counted on. */
-  readonly substitute: Substitute | null;
-  /** Its place in `Work.budgets`, or null. */
+  /** Null if no Ready replacement is expected. */
+  readonly replacement: Replacement | null;
+  /** Index into `DrainWork.budgets`, or null. */
   readonly budget: number | null;
 }
 
-export interface Gate {
+export interface BudgetWork {
   readonly key: string;
   readonly desired: number;
   readonly healthy: number;
   readonly atOnce: number;
-  /** Pods that are not ready go whatever the count (AlwaysAllow). */
-  readonly unreadyFree: boolean;
-  /** Why no eviction is ever granted here; null when counting decides. */
-  readonly closed: string | null;
+  /** Pods that are not Ready can always be evicted (AlwaysAllow). */
+  readonly allowsUnready: boolean;
+  /** Why the budget never allows an eviction; null if that depends on the number of healthy pods. */
+  readonly blocked: string | null;
 }
 
 export interface NodeWork {
   readonly name: string;
-  readonly pods: readonly Leaving[];
-  /** Seconds until each pod that is on its way out already is gone. */
+  readonly pods: readonly PodWork[];
+  /** For each pod that is already terminating, the seconds until it is gone. */
   readonly terminating: readonly number[];
   /** How many pods never leave, whatever the budgets allow. */
   readonly stuck: number;
 }
 
-export interface Work {
-  /** Substitutes a second that a controller makes at most; null: nobody knows of a limit. */
-  readonly pace: number | null;
+export interface DrainWork {
+  /** The most pods per second that a controller can create; null if no limit is known. */
+  readonly creationRate: number | null;
   readonly nodes: readonly NodeWork[];
-  readonly budgets: readonly Gate[];
+  readonly budgets: readonly BudgetWork[];
   readonly stuck: readonly StuckPod[];
 }
 
-/** What there is to evict from these nodes, in this order. Nodes that the inventory doesn't know are left out. */
-export function prepare(
+/** Lists the pods to evict from each node, in order. Skips nodes that are not in the inventory. */
+export function drainWork(
   inventory: Inventory,
   nodeOrder: readonly string[],
   settings: ForecastSettings,
-): Work {
+): DrainWork {
   const index = new BudgetIndex(inventory.budgets);
   const owners = new Owners(inventory.workloads);
-  const members = membersOf(inventory, index);
-  const starts = new StartTimes(inventory.pods, settings);
+  const members = podsByBudget(inventory, index);
+  const starts = new StartupTimes(inventory.pods, settings);
   const exists = new Set(inventory.nodes.map(({ name }) => name));
   const names = [...new Set(nodeOrder)].filter((name) => exists.has(name));
-  const nodes = names.map((name) => ({ name, pods: [] as Leaving[], terminating: [] as number[], stuck: 0 }));
-  const place = new Map(names.map((name, position) => [name, position]));
-  const nodeOf = ({ nodeName }: PodFacts): number => (nodeName === null ? -1 : (place.get(nodeName) ?? -1));
-  const budgets: Gate[] = [];
-  const gates = new Map<BudgetFacts, number | null>();
-  const gateOf = (budget: BudgetFacts, pod: PodFacts): number | null => {
-    const known = gates.get(budget);
+  const nodes = names.map((name) => ({ name, pods: [] as PodWork[], terminating: [] as number[], stuck: 0 }));
+  const positions = new Map(names.map((name, position) => [name, position]));
+  const nodeOf = ({ nodeName }: PodFacts): number =>
+    nodeName === null ? -1 : (positions.get(nodeName) ?? -1);
+  const budgets: BudgetWork[] = [];
+  const budgetPositions = new Map<BudgetFacts, number | null>();
+  const positionOf = (budget: BudgetFacts, pod: PodFacts): number | null => {
+    const known = budgetPositions.get(budget);
     if (known !== undefined) return known;
     const { serverVersion } = inventory.cluster;
-    const made =
-      awaited(budget, [pod], inventory.pods, owners) === null
-        ? budgets.push(gate(budget, members.get(budget) ?? [], owners, serverVersion)) - 1
+    const position =
+      operatorAction(budget, [pod], inventory.pods, owners) === null
+        ? budgets.push(budgetWork(budget, members.get(budget) ?? [], owners, serverVersion)) - 1
         : null;
-    gates.set(budget, made);
-    return made;
+    budgetPositions.set(budget, position);
+    return position;
   };
-  const makers = new Makers(owners, new Disks(inventory));
-  const ready = readyWithout(inventory.pods, index, makers);
-  const unwritten = new Map<string, number>();
-  /** Half of a workload's pods stay until others are Ready, as the drain has it. */
-  const withoutBudget = (pod: PodFacts): number | null => {
-    const maker = pod.ready && !ignoresBudgets(pod) ? makers.of(pod) : null;
-    const healthy = maker === null ? 0 : (ready.get(maker) ?? 0);
-    if (maker === null || healthy < 2) return null;
-    const known = unwritten.get(maker);
+  const workloads = new ReplicatedWorkloads(owners, new NodeBoundVolumes(inventory));
+  const ready = readyWithoutBudget(inventory.pods, index, workloads);
+  const implicitBudgets = new Map<string, number>();
+  /** Without a budget, the drain keeps half of a workload's pods until replacements are Ready. */
+  const implicitBudgetOf = (pod: PodFacts): number | null => {
+    const workload = pod.ready && !ignoresBudgets(pod) ? workloads.nameOf(pod) : null;
+    const healthy = workload === null ? 0 : (ready.get(workload) ?? 0);
+    if (workload === null || healthy < 2) return null;
+    const known = implicitBudgets.get(workload);
     if (known !== undefined) return known;
-    const desired = staying(healthy, makers.wanted(pod) ?? healthy);
-    const rest = { atOnce: healthy - desired, unreadyFree: true, closed: null };
-    const made = budgets.push({ key: maker, desired, healthy, ...rest }) - 1;
-    unwritten.set(maker, made);
-    return made;
+    const desired = podsToKeep(healthy, workloads.desiredReplicas(pod) ?? healthy);
+    const rest = { atOnce: healthy - desired, allowsUnready: true, blocked: null };
+    const position = budgets.push({ key: workload, desired, healthy, ...rest }) - 1;
+    implicitBudgets.set(workload, position);
+    return position;
   };
   const stuck: StuckPod[] = [];
-  const keep = (pod: PodFacts, why: string): void => {
+  const markStuck = (pod: PodFacts, why: string): void => {
     const node = nodes[nodeOf(pod)];
     if (node === undefined) return;
     node.stuck++;
@@ -137,138 +141,142 @@ export function prepare(
     inventory.pods.filter((pod) => nodeOf(pod) >= 0),
     { workloads: inventory.workloads, acknowledged: settings.acknowledged ?? [] },
   );
-  for (const { pod, reason } of buckets.refuse) keep(pod, reason);
+  for (const { pod, reason } of buckets.refuse) markStuck(pod, reason);
   for (const { pod } of buckets.waitFor) nodes[nodeOf(pod)]?.terminating.push(terminationOf(pod, settings));
   for (const { pod } of buckets.evict) {
     const covering = ignoresBudgets(pod) ? [] : index.covering(pod);
     if (covering.length > 1) {
-      keep(pod, `is under more than one budget (${covering.map(({ name }) => name).join(", ")})`);
+      markStuck(pod, `is under more than one budget (${covering.map(({ name }) => name).join(", ")})`);
       continue;
     }
-    const budget = covering[0] === undefined ? withoutBudget(pod) : gateOf(covering[0], pod);
-    nodes[nodeOf(pod)]?.pods.push(leaving(pod, nodeOf(pod), budget, owners, starts, settings));
+    const budget = covering[0] === undefined ? implicitBudgetOf(pod) : positionOf(covering[0], pod);
+    nodes[nodeOf(pod)]?.pods.push(podWork(pod, nodeOf(pod), budget, owners, starts, settings));
   }
-  return { nodes, budgets, stuck, pace: paceOf(inventory) };
+  return { nodes, budgets, stuck, creationRate: creationRateOf(inventory) };
 }
 
 /** Ready pods without a budget, by the workload that would replace them. */
-function readyWithout(
+function readyWithoutBudget(
   pods: readonly PodFacts[],
   index: BudgetIndex,
-  makers: Makers,
+  workloads: ReplicatedWorkloads,
 ): ReadonlyMap<string, number> {
   const counts = new Map<string, number>();
   for (const pod of pods) {
     if (!pod.ready || ignoresBudgets(pod) || index.covering(pod).length > 0) continue;
-    const maker = makers.of(pod);
-    if (maker !== null) counts.set(maker, (counts.get(maker) ?? 0) + 1);
+    const workload = workloads.nameOf(pod);
+    if (workload !== null) counts.set(workload, (counts.get(workload) ?? 0) + 1);
   }
   return counts;
 }
 
 /**
- * What the ReplicaSet controller asks of the API server for one substitute: to make it, an event, and its set's status. Measured
- * (docs/benchmarks.md).
+ * API requests that the ReplicaSet controller makes per replacement pod: the pod, an event, and the ReplicaSet's
+ * status. Measured in docs/benchmarks.md.
  */
-const REQUESTS_EACH = 3.6;
+const REQUESTS_PER_POD = 3.6;
 
-const paceOf = ({ cluster }: Inventory): number | null =>
+const creationRateOf = ({ cluster }: Inventory): number | null =>
   cluster.controllerQps === undefined || cluster.controllerQps <= 0
     ? null
-    : cluster.controllerQps / REQUESTS_EACH;
-
-/** Longer than this nobody starts: it was not Ready for a while, and the condition tells of the last time only. */
-const LONGEST_START = 900;
+    : cluster.controllerQps / REQUESTS_PER_POD;
 
 /**
- * From an eviction until the budget counts the substitute, besides the time that this takes to start: what controllers, scheduler and
- * API server need. Measured (docs/benchmarks.md): 0.2 s where they are at ease, more where they have much to do.
+ * A longer time is not a startup: the pod was unready at some point, and its condition records only the last
+ * transition.
+ */
+const MAX_STARTUP_SECONDS = 900;
+
+/**
+ * Time that controllers, scheduler and API server add between an eviction and the budget counting the replacement pod.
+ * Measured in docs/benchmarks.md: 0.2 s when they are idle, more under load.
  */
 const REACTION_SECONDS = 0.3;
 
 /**
- * How long substitutes take to be Ready: as long as the quicker half of their workload's pods did, on average, since Kubernetes tells it in
- * whole seconds. The others were often started all at once, and waited for one another; a drain starts a few at a time.
+ * Estimates a replacement pod's startup time from the faster half of its workload's pods. It takes their mean, because
+ * Kubernetes reports whole seconds. The slower half often started together and delayed each other, whereas a drain
+ * starts a few at a time.
  */
-class StartTimes {
-  readonly #bySet = new Map<string, number>();
-  readonly #otherwise: number;
+class StartupTimes {
+  readonly #byRevision = new Map<string, number>();
+  readonly #fallback: number;
 
   constructor(pods: readonly PodFacts[], { readySeconds }: ForecastSettings) {
-    this.#otherwise = readySeconds;
+    this.#fallback = readySeconds;
     const all = new Map<string, number[]>();
     for (const pod of pods) {
       const { readyAfterSeconds } = pod;
-      if (readyAfterSeconds === undefined || readyAfterSeconds > LONGEST_START) continue;
-      const known = all.get(setOf(pod));
-      if (known === undefined) all.set(setOf(pod), [readyAfterSeconds]);
+      if (readyAfterSeconds === undefined || readyAfterSeconds > MAX_STARTUP_SECONDS) continue;
+      const known = all.get(revisionOf(pod));
+      if (known === undefined) all.set(revisionOf(pod), [readyAfterSeconds]);
       else known.push(readyAfterSeconds);
     }
     for (const [set, times] of all) {
       const quick = times.sort((a, b) => a - b).slice(0, Math.ceil(times.length / 2));
-      this.#bySet.set(set, quick.reduce((sum, time) => sum + time, 0) / quick.length + REACTION_SECONDS);
+      this.#byRevision.set(set, quick.reduce((sum, time) => sum + time, 0) / quick.length + REACTION_SECONDS);
     }
   }
 
   of(pod: PodFacts): number {
-    return this.#bySet.get(setOf(pod)) ?? this.#otherwise;
+    return this.#byRevision.get(revisionOf(pod)) ?? this.#fallback;
   }
 }
 
-/** Pods of one revision: another one may have other images. */
-const setOf = ({ namespace, name, controller }: PodFacts): string =>
+/** Groups pods by revision, because another revision may use other images. */
+const revisionOf = ({ namespace, name, controller }: PodFacts): string =>
   `${namespace}/${controller?.kind ?? ""}/${controller?.name ?? name}`;
 
 const terminationOf = (pod: PodFacts, { terminationSeconds }: ForecastSettings): number =>
   Math.min(terminationSeconds, pod.gracePeriodSeconds);
 
-function leaving(
+function podWork(
   pod: PodFacts,
   node: number,
   budget: number | null,
   owners: Owners,
-  starts: StartTimes,
+  starts: StartupTimes,
   settings: ForecastSettings,
-): Leaving {
+): PodWork {
   const terminationSeconds = terminationOf(pod, settings);
   const owner = owners.topOf(pod);
-  // A StatefulSet starts the substitute when the old pod is gone, all others when it starts to go.
-  const madeAfter = owner?.kind === "StatefulSet" ? terminationSeconds : 0;
-  const substituted = owner !== null && owner.kind !== "DaemonSet" && pod.ready;
+  // A StatefulSet creates the replacement when the old pod is gone. Other controllers do so when it starts terminating.
+  const createdAfter = owner?.kind === "StatefulSet" ? terminationSeconds : 0;
+  const replaced = owner !== null && owner.kind !== "DaemonSet" && pod.ready;
   return {
     key: podKey(pod),
     node,
     ready: pod.ready,
     terminationSeconds,
-    substitute: substituted
-      ? { madeAfter, readyAfter: starts.of(pod), maker: pod.controller?.kind ?? "" }
+    replacement: replaced
+      ? { createdAfter, readyAfter: starts.of(pod), controllerKind: pod.controller?.kind ?? "" }
       : null,
     budget,
   };
 }
 
-function gate(
+function budgetWork(
   budget: BudgetFacts,
   selected: readonly PodFacts[],
   owners: Owners,
   serverVersion: string,
-): Gate {
+): BudgetWork {
   const key = `${budget.namespace}/${budget.name}`;
-  const unreadyFree = unhealthyPolicy(budget, serverVersion) === "AlwaysAllow";
-  const closed = (why: string): Gate => ({
+  const allowsUnready = unhealthyPolicy(budget, serverVersion) === "AlwaysAllow";
+  const blocked = (why: string): BudgetWork => ({
     key,
     desired: 0,
     healthy: 0,
     atOnce: 0,
-    unreadyFree,
-    closed: why,
+    allowsUnready,
+    blocked: why,
   });
   const rule = budgetRule(budget);
-  if (rule.field === "invalid") return closed(rule.why);
-  if (neverAllows(budget)) return closed("never allows an eviction");
+  if (rule.field === "invalid") return blocked(rule.why);
+  if (neverAllows(budget)) return blocked("never allows an eviction");
   const expected = expectedPods(budget, selected, owners);
-  if (expected.problem !== null) return closed(expected.problem);
-  if (expected.count === 0) return closed("its workload has no pods to count");
+  if (expected.problem !== null) return blocked(expected.problem);
+  if (expected.count === 0) return blocked("its workload has no pods to count");
   const ready = selected.filter((pod) => pod.ready && !pod.terminating).length;
   const desired = desiredHealthy(budget, expected.count);
   return {
@@ -276,7 +284,7 @@ function gate(
     desired,
     healthy: budget.status?.currentHealthy ?? ready,
     atOnce: allowedDisruptions(budget, { expected: expected.count, healthy: expected.count }),
-    unreadyFree,
-    closed: null,
+    allowsUnready,
+    blocked: null,
   };
 }

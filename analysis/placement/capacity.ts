@@ -1,85 +1,87 @@
-/** What nodes have to give to pods, and what is left of it. */
+/** Allocatable and free capacity of nodes. */
 import type { Inventory, NodeFacts, PodFacts, Resources } from "../inventory.ts";
 
-export type Room = Resources & { readonly pods: number };
+export type Capacity = Resources & { readonly pods: number };
 
-export interface Bin {
+/** A node that pods may be placed on. */
+export interface Candidate {
   readonly node: NodeFacts;
-  readonly size: Room;
-  free: Room;
+  readonly allocatable: Capacity;
+  free: Capacity;
 }
 
-export const NOTHING: Room = { cpuMillis: 0, memoryBytes: 0, pods: 0 };
+export const NO_CAPACITY: Capacity = { cpuMillis: 0, memoryBytes: 0, pods: 0 };
 
-/** What has finished holds nothing; what is being deleted holds its room until it is gone. */
-export const holdsRoom = ({ phase }: PodFacts): boolean => phase !== "Succeeded" && phase !== "Failed";
+/** A finished pod uses no capacity. A terminating pod uses it until it is gone. */
+export const usesCapacity = ({ phase }: PodFacts): boolean => phase !== "Succeeded" && phase !== "Failed";
 
-/** What a pod takes of a node. */
-export const roomOf = ({ requests }: Pick<PodFacts, "requests">): Room => ({
-  ...NOTHING,
+export const usageOf = ({ requests }: Pick<PodFacts, "requests">): Capacity => ({
+  ...NO_CAPACITY,
   ...requests,
   pods: 1,
 });
 
-/** @param moving  pods whose room is free already */
-export function binsOf(
+/** @param moving pods whose capacity already counts as free */
+export function candidatesOf(
   { pods }: Pick<Inventory, "pods">,
   nodes: readonly NodeFacts[],
   moving: readonly PodFacts[],
-): Bin[] {
-  const leaving = new Set(moving.map(({ uid }) => uid));
-  const used = new Map<string, Room>();
+): Candidate[] {
+  const movingUids = new Set(moving.map(({ uid }) => uid));
+  const used = new Map<string, Capacity>();
   for (const pod of pods) {
-    if (pod.nodeName === null || !holdsRoom(pod) || leaving.has(pod.uid)) continue;
-    used.set(pod.nodeName, plus(used.get(pod.nodeName) ?? NOTHING, roomOf(pod)));
+    if (pod.nodeName === null || !usesCapacity(pod) || movingUids.has(pod.uid)) continue;
+    used.set(pod.nodeName, plus(used.get(pod.nodeName) ?? NO_CAPACITY, usageOf(pod)));
   }
   return nodes.map((node) => {
-    const size = node.allocatable ?? NOTHING;
-    return { node, size, free: minus(size, used.get(node.name) ?? NOTHING) };
+    const allocatable = node.allocatable ?? NO_CAPACITY;
+    return { node, allocatable, free: minus(allocatable, used.get(node.name) ?? NO_CAPACITY) };
   });
 }
 
-/** Where the least is left of what is scarcer there. */
-export function tightest(fitting: readonly Bin[], asked: Resources): Bin | undefined {
-  let best: Bin | undefined;
+/** Best fit: the node with the smallest share of CPU plus memory left after placing the pod. */
+export function tightest(fitting: readonly Candidate[], requested: Resources): Candidate | undefined {
+  let best: Candidate | undefined;
   let least = Infinity;
-  for (const bin of fitting) {
+  for (const candidate of fitting) {
     const left =
-      part(bin.free.cpuMillis - asked.cpuMillis, bin.size.cpuMillis) +
-      part(bin.free.memoryBytes - asked.memoryBytes, bin.size.memoryBytes);
+      fraction(candidate.free.cpuMillis - requested.cpuMillis, candidate.allocatable.cpuMillis) +
+      fraction(candidate.free.memoryBytes - requested.memoryBytes, candidate.allocatable.memoryBytes);
     if (left >= least) continue;
-    best = bin;
+    best = candidate;
     least = left;
   }
   return best;
 }
 
-// A pod that asks for nothing of a resource fits where more than all of it is taken (fitsRequest of the scheduler).
-const hasRoom = (asked: number, free: number): boolean => asked === 0 || asked <= free;
+// A pod that requests none of a resource fits even if that resource is overcommitted (the scheduler's fitsRequest).
+const hasRoom = (requested: number, free: number): boolean => requested === 0 || requested <= free;
 
-export const fits = (asked: Resources, free: Room): boolean =>
-  free.pods >= 1 && hasRoom(asked.cpuMillis, free.cpuMillis) && hasRoom(asked.memoryBytes, free.memoryBytes);
+export const fits = (requested: Resources, free: Capacity): boolean =>
+  free.pods >= 1 &&
+  hasRoom(requested.cpuMillis, free.cpuMillis) &&
+  hasRoom(requested.memoryBytes, free.memoryBytes);
 
-/** For people. */
-export function shortage(asked: Resources, free: Room): string {
+/** Names the resources that are short, for a message. */
+export function shortage(requested: Resources, free: Capacity): string {
   const short = [
-    ...(hasRoom(asked.cpuMillis, free.cpuMillis) ? [] : ["CPU"]),
-    ...(hasRoom(asked.memoryBytes, free.memoryBytes) ? [] : ["memory"]),
-    ...(free.pods < 1 ? ["places for pods"] : []),
+    ...(hasRoom(requested.cpuMillis, free.cpuMillis) ? [] : ["CPU"]),
+    ...(hasRoom(requested.memoryBytes, free.memoryBytes) ? [] : ["memory"]),
+    ...(free.pods < 1 ? ["pod capacity"] : []),
   ];
   return `too little ${short.join(" and ")}`;
 }
 
-export const part = (value: number, whole: number): number => (whole === 0 ? 0 : value / whole);
+export const fraction = (value: number, whole: number): number => (whole === 0 ? 0 : value / whole);
 
-export const plus = (room: Room, more: Room): Room => ({
-  cpuMillis: room.cpuMillis + more.cpuMillis,
-  memoryBytes: room.memoryBytes + more.memoryBytes,
-  pods: room.pods + more.pods,
+export const plus = (capacity: Capacity, more: Capacity): Capacity => ({
+  cpuMillis: capacity.cpuMillis + more.cpuMillis,
+  memoryBytes: capacity.memoryBytes + more.memoryBytes,
+  pods: capacity.pods + more.pods,
 });
 
-export const minus = (room: Room, less: Room): Room => ({
-  cpuMillis: room.cpuMillis - less.cpuMillis,
-  memoryBytes: room.memoryBytes - less.memoryBytes,
-  pods: room.pods - less.pods,
+export const minus = (capacity: Capacity, less: Capacity): Capacity => ({
+  cpuMillis: capacity.cpuMillis - less.cpuMillis,
+  memoryBytes: capacity.memoryBytes - less.memoryBytes,
+  pods: capacity.pods - less.pods,
 });

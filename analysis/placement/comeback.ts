@@ -1,11 +1,19 @@
 /** Pods that would be evicted and then land on the cordoned nodes again, because they tolerate the cordon itself. */
 
-import type { Finding } from "../finding.ts";
+import { defineRule, type Finding } from "../finding.ts";
 import type { Inventory, NodeFacts, PodFacts, Taint, Toleration } from "../inventory.ts";
 import { matchesNodeSelector, matchesTerms } from "../workloads/node-affinity.ts";
-import { Owners, ownerText, type TopOwner } from "../workloads/owners.ts";
+import { Owners, ownerText } from "../workloads/owners.ts";
 
-/** What the node controller puts on an unschedulable node, and what the scheduler asks for. */
+const DRAIN_COMES_BACK = defineRule({
+  code: "DRAIN-COMES-BACK",
+  severity: "refuse",
+  rule: "a cordon does not stop a pod with nodeName or a matching toleration; a toleration without a key matches every taint, including a migration taint (Kubernetes, assigning pods to nodes)",
+  repair:
+    "give the workload a temporary node affinity to the new nodes, or tolerations with keys; one more taint on the old nodes does not help",
+});
+
+/** The node controller sets this taint on an unschedulable node, and the scheduler checks for a toleration of it. */
 export const CORDON_TAINT: Taint = {
   key: "node.kubernetes.io/unschedulable",
   value: "",
@@ -16,12 +24,12 @@ export const CORDON_TAINT: Taint = {
 export function tolerates(toleration: Toleration, taint: Taint): boolean {
   if (toleration.effect !== "" && toleration.effect !== taint.effect) return false;
   if (toleration.key !== "" && toleration.key !== taint.key) return false;
-  // An empty key without Exists is no valid toleration; it must not match everything.
+  // An empty key without Exists is not a valid toleration; it must not match everything.
   if (toleration.operator === "Exists") return true;
   return toleration.key !== "" && toleration.value === taint.value;
 }
 
-export interface ComebackQuestion {
+export interface ComebackOptions {
   /** Taints that the nodes will carry besides the cordon, e.g. `migration=migration:NoSchedule`. */
   readonly extraTaints?: readonly Taint[];
   /** Workloads, as `namespace/name`, that something else keeps away, such as an affinity to the new pool. */
@@ -29,13 +37,14 @@ export interface ComebackQuestion {
 }
 
 /**
- * One refusal per workload of which a pod tolerates the cordon and every other hard taint of one of its own or the
- * other drained nodes, and that its node selector and affinity do not keep away. DaemonSets, static pods and pods that nobody replaces can't come back in that sense.
+ * Returns one finding per workload whose replacement pod could land on a drained node: it tolerates the cordon and the
+ * node's other hard taints, and its node selector and affinity match. Skips DaemonSet pods, static pods and pods
+ * without a controller.
  */
 export function comebackFindings(
   inventory: Inventory,
   pods: readonly PodFacts[],
-  { extraTaints = [], keptAway = [] }: ComebackQuestion = {},
+  { extraTaints = [], keptAway = [] }: ComebackOptions = {},
 ): Finding[] {
   const owners = new Owners(inventory.workloads);
   const drained = new Set(pods.map(({ nodeName }) => nodeName));
@@ -48,38 +57,35 @@ export function comebackFindings(
     if (owner === null || pod.mirror || owner.kind === "DaemonSet" || owner.kind === "Node") continue;
     const key = `${owner.namespace}/${owner.kind}/${owner.name}`;
     if (seen.has(key) || excused.has(`${owner.namespace}/${owner.name}`)) continue;
+    const subject = `${ownerText(owner, pod)} in ${owner.namespace}`;
     if (owner.nodeName !== undefined && drained.has(owner.nodeName)) {
       seen.add(key);
-      findings.push(pinned(owner, pod));
+      findings.push(
+        DRAIN_COMES_BACK(
+          subject,
+          `its template has nodeName: ${owner.nodeName}, so every replacement of pod ${pod.name} bypasses the scheduler and starts on that node`,
+          {
+            repair:
+              "remove nodeName from the template; if the pod needs one particular node, use a node selector, which respects the cordon",
+          },
+        ),
+      );
       continue;
     }
-    const place = landsOn(pod, nodes, extraTaints);
-    if (place === null) continue;
+    const node = landsOn(pod, nodes, extraTaints);
+    if (node === null) continue;
     seen.add(key);
-    findings.push({
-      code: "DRAIN-COMES-BACK",
-      severity: "refuse",
-      subject: `${ownerText(owner, pod)} in ${owner.namespace}`,
-      message: `pod ${pod.name} tolerates the cordon (${tolerationText(pod, CORDON_TAINT)}) and would land on ${place} again`,
-      rule: "a toleration without a key matches every taint, that of a cordon and any migration taint too",
-      repair:
-        "give the workload a temporary node affinity to the nodes it shall move to, or tolerations with keys; " +
-        "one more taint on the old nodes does not help",
-    });
+    findings.push(
+      DRAIN_COMES_BACK(
+        subject,
+        `pod ${pod.name} tolerates the cordon (${tolerationText(pod, CORDON_TAINT)}) and would land on ${node} again`,
+      ),
+    );
   }
   return findings;
 }
 
-const pinned = (owner: TopOwner, pod: PodFacts): Finding => ({
-  code: "DRAIN-COMES-BACK",
-  severity: "refuse",
-  subject: `${ownerText(owner, pod)} in ${owner.namespace}`,
-  message: `its template has nodeName: ${owner.nodeName ?? ""}, where each substitute of pod ${pod.name} starts again`,
-  rule: "a pod that names its node passes the scheduler by, and with it the cordon (Kubernetes, assigning pods to nodes: nodeName)",
-  repair: "take nodeName out of its template; where it has to be one node, a node selector heeds the cordon",
-});
-
-/** Name of a node that the pod could be put on again; null if there is none. A node not in the inventory counts as bare. */
+/** A drained node that the pod could be scheduled on, or null. A node that is not in the inventory counts as untainted. */
 function landsOn(pod: PodFacts, nodes: readonly NodeFacts[], extraTaints: readonly Taint[]): string | null {
   const toleratesAll = (taints: readonly Taint[]): boolean =>
     taints

@@ -1,41 +1,39 @@
-/** The pods that are on nodes, and what they leave to others there: neighbours, ports of the machine, places for volumes. */
-import { Holdings } from "./node-usage.ts";
+/** The scheduling constraints that depend on other pods: affinity, topology spread, host ports and volume limits. */
+import { NodeUsage } from "./node-usage.ts";
 import type { Inventory, PodFacts } from "../inventory.ts";
-import { Neighbours, type Objection } from "./neighbours.ts";
+import { Neighbours, type NodeFilter } from "./neighbours.ts";
 import type { VolumeIndex } from "./obstacles.ts";
 
-export class Beside {
-  readonly #parts: readonly [Neighbours, Holdings];
+export class Constraints {
+  readonly #parts: readonly [Neighbours, NodeUsage];
 
   /**
-   * @param asking pods that are going to be placed
-   * @param there pods that are on nodes already
+   * @param pending the pods to place
+   * @param existing the pods that stay on their nodes
    */
   constructor(
     { nodes, volumeLimits = [] }: Pick<Inventory, "nodes" | "volumeLimits">,
     volumes: VolumeIndex,
-    asking: readonly PodFacts[],
-    there: readonly PodFacts[],
+    pending: readonly PodFacts[],
+    existing: readonly PodFacts[],
   ) {
     this.#parts = [
-      new Neighbours(nodes, asking, there),
-      new Holdings(volumeLimits, (pod) => volumes.of(pod), there),
+      new Neighbours(nodes, pending, existing),
+      new NodeUsage(volumeLimits, (pod) => volumes.of(pod), existing),
     ];
   }
 
-  /** The pod is there from now on. */
   add(pod: PodFacts, nodeName: string): void {
     for (const one of this.#parts) one.add(pod, nodeName);
   }
 
-  /** And now it is gone. */
   remove(pod: PodFacts, nodeName: string): void {
     for (const one of this.#parts) one.remove(pod, nodeName);
   }
 
-  /** Holds until the next pod comes or goes. */
-  objection(pod: PodFacts): Objection {
-    const [first, second] = this.#parts.map((one) => one.objection(pod)) as [Objection, Objection];
+  /** The filter is valid until a pod is added or removed. */
+  filter(pod: PodFacts): NodeFilter {
+    const [first, second] = this.#parts.map((one) => one.filter(pod)) as [NodeFilter, NodeFilter];
     return (node) => first(node) ?? second(node);
   }
 }

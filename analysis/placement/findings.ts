@@ -1,64 +1,74 @@
-/** Whether what a drain evicts finds a place on the nodes that are left. */
+/** Checks whether the pods that a drain evicts fit on the remaining nodes. */
 import { podKey } from "../drain/filters.ts";
-import { hold, refuse, type Finding } from "../finding.ts";
+import { defineRule, type Finding } from "../finding.ts";
 import type { Inventory, NodeFacts, PodFacts } from "../inventory.ts";
 import { obstacle, onceReady, VolumeIndex } from "./obstacles.ts";
 import { placePods, type Unplaced } from "./placement.ts";
 import { preemptionFindings } from "./preemption-findings.ts";
 
+const DRAIN_NO_ROOM = defineRule({
+  code: "DRAIN-NO-ROOM",
+  severity: "hold",
+  rule: "the remaining nodes need room for every evicted pod, or its replacement stays Pending and PodDisruptionBudgets stop the drain halfway",
+  repair: "add nodes that the pod fits on (unless an autoscaler adds them), or lower the pods' requests",
+});
+
+const DRAIN_NOT_YET = defineRule({
+  code: "DRAIN-NOT-YET",
+  severity: "hold",
+  rule: "a suitable node must be Ready before a pod is evicted, or its replacement stays Pending and PodDisruptionBudgets stop the drain halfway",
+  repair: "wait until a suitable node is Ready and its temporary taints are removed",
+});
+
+const DRAIN_NOWHERE = defineRule({
+  code: "DRAIN-NOWHERE",
+  severity: "refuse",
+  rule: "every evicted pod needs a remaining node that meets its constraints, or its replacement stays Pending and PodDisruptionBudgets stop the drain halfway",
+  repair:
+    "before the drain, add a node with the labels, taints and zone that the pod needs, or uncordon such a node that is not being drained",
+});
+
 /**
- * Refused: what fits on no node however empty, such as a pod whose volume is in another zone; a new node of the same kind would
- * not help. Held: what only lacks room, or waits for a node to get ready. `missing` names what was not read; then nothing is found.
- * @param drained names of the nodes that are emptied together
+ * Refuses a pod that would not fit even on an empty node, for example because its volume is in another zone: more nodes
+ * of the same kind would not help. If an input was not read, `missing` names it and there are no findings.
+ * @param drained names of the nodes that are drained together
  */
 export function roomFindings(
   inventory: Inventory,
   drained: readonly string[],
-  leaving: readonly PodFacts[],
+  evicted: readonly PodFacts[],
 ): { readonly findings: readonly Finding[]; readonly missing: readonly string[] } {
-  // Nobody makes the others again: drain filters speak of them.
-  const pods = leaving.filter(({ controller, terminating }) => controller !== null && !terminating);
+  // The other pods are not recreated. The drain filters report them.
+  const pods = evicted.filter(({ controller, terminating }) => controller !== null && !terminating);
   if (pods.length === 0) return { findings: [], missing: [] };
-  // A drain begins with the cordon, and a cordoned node may count when pods are spread.
+  // A drain cordons first, and a cordoned node can still count for topology spread.
   const nodes = inventory.nodes.map((node) =>
     drained.includes(node.name) ? { ...node, unschedulable: true } : node,
   );
-  const left = nodes.filter(({ name }) => !drained.includes(name));
-  const placement = placePods({ ...inventory, nodes }, { pods, nodes: left });
+  const remaining = nodes.filter(({ name }) => !drained.includes(name));
+  const placement = placePods({ ...inventory, nodes }, { pods, nodes: remaining });
   if (!placement.decided) return { findings: [], missing: placement.missing };
   const volumes = new VolumeIndex(inventory);
   const byKey = new Map(pods.map((pod) => [podKey(pod), pod]));
   const findings = placement.unplaced.map((one) => {
     const pod = one.forWantOfRoom ? undefined : byKey.get(one.pod);
-    const coming =
-      pod === undefined ? undefined : left.find((node) => obstacle(pod, onceReady(node), volumes) === null);
-    return unplacedFinding(one, coming);
+    const unreadyNode =
+      pod === undefined
+        ? undefined
+        : remaining.find((node) => obstacle(pod, onceReady(node), volumes) === null);
+    return unplacedFinding(one, unreadyNode);
   });
   return { findings: [...findings, ...preemptionFindings(placement.preemptions)], missing: [] };
 }
 
-/** @param coming a node that takes it as soon as it is ready */
-function unplacedFinding({ pod, why, forWantOfRoom }: Unplaced, coming: NodeFacts | undefined): Finding {
-  const told = [
-    `pod ${pod}`,
-    `finds no place on the nodes that are left: ${why}`,
-    "what is evicted must find a place at once, else it stays Pending and the budgets stop the drain half-way",
-  ] as const;
-  if (forWantOfRoom)
-    return hold(
-      "DRAIN-NO-ROOM",
-      ...told,
-      "add nodes that it fits on (nothing, if an autoscaler adds them), or lower what pods ask for",
-    );
-  if (coming !== undefined)
-    return hold(
-      "DRAIN-NOT-YET",
-      ...told,
-      `wait until a node such as ${coming.name} is Ready and has lost its taints: kubectl describe node ${coming.name}`,
-    );
-  return refuse(
-    "DRAIN-NOWHERE",
-    ...told,
-    "add a node with the labels, taints and zone that it needs before the drain, or uncordon one that has them and stays",
-  );
+/** @param unreadyNode a node that will accept the pod once it is Ready */
+function unplacedFinding({ pod, why, forWantOfRoom }: Unplaced, unreadyNode: NodeFacts | undefined): Finding {
+  const subject = `pod ${pod}`;
+  const message = `does not fit on the remaining nodes: ${why}`;
+  if (forWantOfRoom) return DRAIN_NO_ROOM(subject, message);
+  if (unreadyNode === undefined) return DRAIN_NOWHERE(subject, message);
+  const { name } = unreadyNode;
+  return DRAIN_NOT_YET(subject, message, {
+    repair: `wait until a node such as ${name} is Ready and its temporary taints are removed: kubectl describe node ${name}`,
+  });
 }

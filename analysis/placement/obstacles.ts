@@ -1,10 +1,10 @@
-/** Why a pod cannot be on a node, however empty that is: taints, selectors, and where its volumes can be mounted. */
+/** Reasons why a pod cannot run on a node even if the node is empty: taints, selectors and volume affinity. */
 import { tolerates } from "./comeback.ts";
 import { podKey } from "../drain/filters.ts";
 import type { Inventory, NodeFacts, PodFacts, Taint, VolumeFacts } from "../inventory.ts";
 import { matchesNodeSelector, matchesTerms, termsText } from "../workloads/node-affinity.ts";
 
-/** Null: it can. */
+/** Why the pod cannot run on the node; null if it can. */
 export function obstacle(pod: PodFacts, node: NodeFacts, volumes: VolumeIndex): string | null {
   if (!node.ready) return "not Ready";
   if (node.unschedulable) return "cordoned";
@@ -13,21 +13,21 @@ export function obstacle(pod: PodFacts, node: NodeFacts, volumes: VolumeIndex): 
     return `taint ${taint.key}${taint.value === "" ? "" : `=${taint.value}`}:${taint.effect}`;
   if (!matchesNodeSelector(pod.nodeSelector ?? {}, node)) return "its node selector";
   if (!matchesTerms(pod.requiredAffinity ?? null, node)) return "its node affinity";
-  // However few of them are taken.
+  // Compares with the node's total, ignoring devices that are in use.
   const [scarce] =
     Object.entries(pod.devices ?? {}).find(([name, count]) => (node.devices?.[name] ?? 0) < count) ?? [];
   return scarce === undefined ? volumes.obstacle(pod, node) : `too little ${scarce}`;
 }
 
-/** Of a node that is new, or not well, until somebody has seen to it: Kubernetes, the cloud's controller, CSI drivers, CNIs. */
-const PASSING =
+/** Taints on a new or unhealthy node that Kubernetes, the cloud controller, a CSI driver or a CNI removes later. */
+const TEMPORARY_TAINT =
   /^(node|node\.cloudprovider)\.kubernetes\.io\/|\/agent-not-ready$|^karpenter\.sh\/unregistered$/;
 
-/** The same node as it is once it takes pods; itself where somebody has closed it on purpose. */
+/** The node as it will be once it is Ready. A cordoned node is unchanged, because a cordon is deliberate. */
 export const onceReady = (node: NodeFacts): NodeFacts =>
   node.unschedulable
     ? node
-    : { ...node, ready: true, taints: node.taints.filter(({ key }) => !PASSING.test(key)) };
+    : { ...node, ready: true, taints: node.taints.filter(({ key }) => !TEMPORARY_TAINT.test(key)) };
 
 /** A hard taint that the pod does not tolerate. */
 export function untolerated(pod: Pick<PodFacts, "tolerations">, taints: readonly Taint[]): Taint | null {
@@ -40,7 +40,7 @@ export function untolerated(pod: Pick<PodFacts, "tolerations">, taints: readonly
   );
 }
 
-/** From a pod to the volumes behind its claims. */
+/** Finds the volumes behind a pod's claims. */
 export class VolumeIndex {
   readonly #claims: ReadonlyMap<string, string | null>;
   readonly #volumes: ReadonlyMap<string, VolumeFacts>;
@@ -50,7 +50,7 @@ export class VolumeIndex {
     this.#volumes = new Map(volumes.map((volume) => [volume.name, volume]));
   }
 
-  /** Claims that are not bound yet have none: their volume is made where the pod goes, or binds as it is scheduled. */
+  /** Skips unbound claims, whose volume is provisioned or bound when the pod is scheduled. */
   of(pod: PodFacts): VolumeFacts[] {
     return (pod.claims ?? []).flatMap((name) => {
       const volume = this.#claims.get(podKey({ namespace: pod.namespace, name }));
@@ -58,23 +58,23 @@ export class VolumeIndex {
     });
   }
 
-  /** Those that a substitute of the pod has to have as well. */
-  lasting(pod: PodFacts): VolumeFacts[] {
-    return this.of({ ...pod, claims: lastingClaims(pod) });
+  /** The volumes that a replacement pod also needs. */
+  persistent(pod: PodFacts): VolumeFacts[] {
+    return this.of({ ...pod, claims: persistentClaims(pod) });
   }
 
   obstacle(pod: PodFacts, node: NodeFacts): string | null {
-    const absent = lastingClaims(pod).find(
+    const absent = persistentClaims(pod).find(
       (name) => !this.#claims.has(podKey({ namespace: pod.namespace, name })),
     );
     if (absent !== undefined) return `no claim ${absent}`;
-    const bound = this.lasting(pod).find((volume) => !matchesTerms(volume.nodeAffinity, node));
+    const bound = this.persistent(pod).find((volume) => !matchesTerms(volume.nodeAffinity, node));
     return bound === undefined
       ? null
       : `volume ${bound.name} is bound to ${termsText(bound.nodeAffinity ?? [])}`;
   }
 }
 
-/** Those that do not go with the pod. */
-export const lastingClaims = ({ claims = [], ownClaims = [] }: PodFacts): string[] =>
+/** The claims that outlive the pod. */
+export const persistentClaims = ({ claims = [], ownClaims = [] }: PodFacts): string[] =>
   claims.filter((name) => !ownClaims.includes(name));

@@ -1,32 +1,33 @@
 /**
- * Whether pods find room on certain nodes: requests against what is left, number of pods, taints, node selector, required
- * affinity to nodes and pods, topology spread, where volumes can be mounted and how many, ports of the machine. A heuristic in
- * two tries, so a placement that it finds is one that exists, while one that it does not find may exist all the same; then
- * priorities decide who goes without. Not looked at: how many extended resources are taken, and pods that wait for a node already.
+ * Checks whether pods fit on a set of nodes. It covers requests, pod count, taints, node selectors, required node and
+ * pod affinity, topology spread, volume affinity, volume limits and host ports. It ignores extended resources that are
+ * in use, and pods that are already Pending.
+ *
+ * It tries two heuristics, so any placement that it finds is valid, but it can miss one. If both fail, priorities
+ * decide which pods are left out.
  */
 
-import { askingOf, fitting, whyUnplaced, type Asking } from "./pod-needs.ts";
-import { Beside } from "./constraints.ts";
-import { binsOf, minus, roomOf, tightest, type Bin } from "./capacity.ts";
+import { needsOn, fitting, whyUnplaced, type PodNeeds } from "./pod-needs.ts";
+import { Constraints } from "./constraints.ts";
+import { candidatesOf, minus, usageOf, tightest, type Candidate } from "./capacity.ts";
 import { podKey } from "../drain/filters.ts";
 import { driverOf } from "./node-usage.ts";
 import type { Inventory, NodeFacts, PodFacts, Resources } from "../inventory.ts";
 import { VolumeIndex } from "./obstacles.ts";
 import { placeByPriority, priorityOf, type Preemption } from "./preemption.ts";
 
-export interface PlacementQuestion {
-  /** To be placed. */
+export interface PlacementRequest {
   readonly pods: readonly PodFacts[];
-  /** Where to; those that are not Ready or cordoned take none. */
+  /** Cordoned and NotReady nodes accept no pods. */
   readonly nodes: readonly NodeFacts[];
 }
 
 export interface Unplaced {
-  /** `namespace/name`. Of the pods asked about, or one that has to go for them. */
+  /** `namespace/name` of a pod to place, or of a pod that was preempted for one. */
   readonly pod: string;
-  /** For people, as the scheduler would put it: how many nodes fail for which reason. */
+  /** How many nodes fail for each reason. */
   readonly why: string;
-  /** False: no node fits whatever room there is. */
+  /** False if the pod would not fit even on an empty node. */
   readonly forWantOfRoom: boolean;
 }
 
@@ -36,95 +37,99 @@ export type Placement =
       /** Pod to node. */
       readonly placed: ReadonlyMap<PodFacts, string>;
       readonly unplaced: readonly Unplaced[];
-      /** Where there is room only because others go. */
       readonly preemptions: readonly Preemption[];
     }
-  /** What was not read, for people. */
+  /** `missing` describes the inputs that were not read. */
   | { readonly decided: false; readonly missing: readonly string[] };
 
-export function placePods(inventory: Inventory, { pods, nodes }: PlacementQuestion): Placement {
+export function placePods(inventory: Inventory, { pods, nodes }: PlacementRequest): Placement {
   const volumes = new VolumeIndex(inventory);
-  // Read only where one of them needs it.
+  // Volume limits are required only if a pod has an attachable volume.
   const limited = pods.some((pod) => volumes.of(pod).some((volume) => driverOf(volume) !== null));
   const missing = [
-    ...whatIsMissing(inventory, pods, nodes),
+    ...missingInputs(inventory, pods, nodes),
     ...(limited && inventory.volumeLimits === undefined
-      ? ["how many volumes a node takes: kubectl get csinodes -o json"]
+      ? ["nodes' volume limits: kubectl get csinodes -o json"]
       : []),
   ];
   if (missing.length > 0) return { decided: false, missing };
-  const bins = binsOf(inventory, nodes, pods);
-  const toAsking = askingOf(bins, volumes);
-  const asking = pods.map(toAsking);
-  const leaving = new Set(pods);
-  const staying = inventory.pods.filter((pod) => !leaving.has(pod));
-  const beside = (): Beside => new Beside(inventory, volumes, pods, staying);
-  // Largest first, each on the first node with room; then those with the least choice first, each where it fits tightest.
-  const first = tryAll(
-    asking.toSorted((a, b) => b.share - a.share),
-    bins,
-    beside(),
-    ([bin]) => bin,
+  const candidates = candidatesOf(inventory, nodes, pods);
+  const needsOf = needsOn(candidates, volumes);
+  const pending = pods.map(needsOf);
+  const moving = new Set(pods);
+  const staying = inventory.pods.filter((pod) => !moving.has(pod));
+  const freshConstraints = (): Constraints => new Constraints(inventory, volumes, pods, staying);
+  // Try first fit with the largest pods first, then best fit with the most constrained pods first.
+  const first = placeInOrder(
+    pending.toSorted((a, b) => b.share - a.share),
+    candidates,
+    freshConstraints(),
+    ([candidate]) => candidate,
   );
   const second =
     first.size === pods.length
       ? first
-      : tryAll(
-          asking.toSorted((a, b) => a.bins.length - b.bins.length || b.share - a.share),
-          bins,
-          beside(),
+      : placeInOrder(
+          pending.toSorted((a, b) => a.eligible.length - b.eligible.length || b.share - a.share),
+          candidates,
+          freshConstraints(),
           tightest,
         );
-  const inTheEnd = beside();
-  const tell = (one: Asking, before = ""): Unplaced => ({
+  const constraints = freshConstraints();
+  const explain = (one: PodNeeds, prefix = ""): Unplaced => ({
     pod: podKey(one.pod),
-    why: before + whyUnplaced(one, bins, volumes, inTheEnd),
-    forWantOfRoom: one.bins.length > 0,
+    why: prefix + whyUnplaced(one, candidates, volumes, constraints),
+    forWantOfRoom: one.eligible.length > 0,
   });
-  if (second.size === pods.length || !isRanked(asking, staying, bins)) {
+  if (second.size === pods.length || !prioritiesMatter(pending, staying, candidates)) {
     const placed = second.size > first.size ? second : first;
-    settle(asking, placed, bins, inTheEnd);
-    const unplaced = asking.filter(({ pod }) => !placed.has(pod)).map((one) => tell(one));
+    applyPlacement(pending, placed, candidates, constraints);
+    const unplaced = pending.filter(({ pod }) => !placed.has(pod)).map((one) => explain(one));
     return { decided: true, placed, unplaced, preemptions: [] };
   }
-  const { placed, preemptions, displaced } = placeByPriority(inventory, asking, {
-    bins,
-    beside: inTheEnd,
-    askingOf: toAsking,
+  const { placed, preemptions, displaced } = placeByPriority(inventory, pending, {
+    candidates,
+    constraints,
+    needsOf,
   });
-  const winners = new Map(
+  const preemptors = new Map(
     preemptions.flatMap(({ pod, victims }) => victims.map((victim) => [victim.pod, podKey(pod)])),
   );
   return {
     decided: true,
     placed,
     unplaced: [
-      ...asking.filter(({ pod }) => !placed.has(pod)).map((one) => tell(one)),
-      ...displaced.map((one) => tell(one, `has to make room for ${winners.get(one.pod) ?? ""}, and `)),
+      ...pending.filter(({ pod }) => !placed.has(pod)).map((one) => explain(one)),
+      ...displaced.map((one) => explain(one, `is preempted by ${preemptors.get(one.pod) ?? ""}; `)),
     ],
     preemptions,
   };
 }
 
-/** Somebody who asks has a higher priority than somebody who asks too, or is there. */
-function isRanked(asking: readonly Asking[], staying: readonly PodFacts[], bins: readonly Bin[]): boolean {
-  const names = new Set(bins.map(({ node }) => node.name));
-  const there = staying.filter(({ nodeName }) => nodeName !== null && names.has(nodeName));
-  const all = asking.map(({ pod }) => priorityOf(pod));
+/** Whether a pending pod outranks another pending pod, or a pod on one of the nodes. */
+function prioritiesMatter(
+  pending: readonly PodNeeds[],
+  staying: readonly PodFacts[],
+  candidates: readonly Candidate[],
+): boolean {
+  const names = new Set(candidates.map(({ node }) => node.name));
+  const existing = staying.filter(({ nodeName }) => nodeName !== null && names.has(nodeName));
+  const all = pending.map(({ pod }) => priorityOf(pod));
   const highest = all.reduce((most, one) => Math.max(most, one), -Infinity);
-  return [...all, ...there.map(priorityOf)].some((one) => one < highest);
+  return [...all, ...existing.map(priorityOf)].some((one) => one < highest);
 }
 
-function whatIsMissing(
+function missingInputs(
   inventory: Inventory,
   pods: readonly PodFacts[],
   nodes: readonly NodeFacts[],
 ): string[] {
   const names = new Set(nodes.map(({ name }) => name));
-  const onThem = inventory.pods.filter(({ nodeName }) => nodeName !== null && names.has(nodeName));
+  const existing = inventory.pods.filter(({ nodeName }) => nodeName !== null && names.has(nodeName));
   const missing: string[] = [];
-  if (nodes.some(({ allocatable }) => allocatable === undefined)) missing.push("what nodes have to give");
-  if ([...pods, ...onThem].some(({ requests }) => requests === undefined)) missing.push("what pods ask for");
+  if (nodes.some(({ allocatable }) => allocatable === undefined))
+    missing.push("nodes' allocatable resources");
+  if ([...pods, ...existing].some(({ requests }) => requests === undefined)) missing.push("pods' requests");
   if (
     pods.some(
       ({ nodeSelector, requiredAffinity }) => nodeSelector === undefined || requiredAffinity === undefined,
@@ -138,38 +143,38 @@ function whatIsMissing(
   return missing;
 }
 
-/** Leaves the bins as it found them. */
-function tryAll(
-  asking: readonly Asking[],
-  bins: readonly Bin[],
-  beside: Beside,
-  choose: (fitting: readonly Bin[], requests: Resources) => Bin | undefined,
+/** Restores each node's free capacity before it returns. */
+function placeInOrder(
+  pending: readonly PodNeeds[],
+  candidates: readonly Candidate[],
+  constraints: Constraints,
+  choose: (fitting: readonly Candidate[], requests: Resources) => Candidate | undefined,
 ): Map<PodFacts, string> {
-  const before = bins.map(({ free }) => free);
+  const before = candidates.map(({ free }) => free);
   const placed = new Map<PodFacts, string>();
-  for (const one of asking) {
-    const bin = choose(fitting(one, beside), one.requests);
-    if (bin === undefined) continue;
-    bin.free = minus(bin.free, roomOf(one.pod));
-    placed.set(one.pod, bin.node.name);
-    beside.add(one.pod, bin.node.name);
+  for (const one of pending) {
+    const candidate = choose(fitting(one, constraints), one.requests);
+    if (candidate === undefined) continue;
+    candidate.free = minus(candidate.free, usageOf(one.pod));
+    placed.set(one.pod, candidate.node.name);
+    constraints.add(one.pod, candidate.node.name);
   }
-  for (const [index, bin] of bins.entries()) bin.free = before[index] ?? bin.free;
+  for (const [index, candidate] of candidates.entries()) candidate.free = before[index] ?? candidate.free;
   return placed;
 }
 
-/** Takes the placed pods' room and puts them beside the others, so that reasons tell of what is left in the end. */
-function settle(
-  asking: readonly Asking[],
+/** Applies a placement, so that the reasons for unplaced pods describe the final state. */
+function applyPlacement(
+  pending: readonly PodNeeds[],
   placed: ReadonlyMap<PodFacts, string>,
-  bins: readonly Bin[],
-  beside: Beside,
+  candidates: readonly Candidate[],
+  constraints: Constraints,
 ): void {
-  const byName = new Map(bins.map((bin) => [bin.node.name, bin]));
-  for (const { pod } of asking) {
-    const bin = byName.get(placed.get(pod) ?? "");
-    if (bin === undefined) continue;
-    bin.free = minus(bin.free, roomOf(pod));
-    beside.add(pod, bin.node.name);
+  const byName = new Map(candidates.map((candidate) => [candidate.node.name, candidate]));
+  for (const { pod } of pending) {
+    const candidate = byName.get(placed.get(pod) ?? "");
+    if (candidate === undefined) continue;
+    candidate.free = minus(candidate.free, usageOf(pod));
+    constraints.add(pod, candidate.node.name);
   }
 }

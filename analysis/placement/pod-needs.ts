@@ -1,55 +1,56 @@
-/** A pod that looks for a place, and why it finds none. */
-import type { Beside } from "./constraints.ts";
-import { fits, NOTHING, part, plus, shortage, type Bin } from "./capacity.ts";
+/** A pod's scheduling needs, and the reasons why no node meets them. */
+import type { Constraints } from "./constraints.ts";
+import { fits, NO_CAPACITY, fraction, plus, shortage, type Candidate } from "./capacity.ts";
 import type { PodFacts, Resources } from "../inventory.ts";
 import { obstacle, type VolumeIndex } from "./obstacles.ts";
 
-export interface Asking {
+export interface PodNeeds {
   readonly pod: PodFacts;
   readonly requests: Resources;
-  /** Nodes that fit but for the room, and for the pods there. */
-  readonly bins: readonly Bin[];
-  /** Of all there is, by the scarcer resource. */
+  /** The nodes that the pod could run on, ignoring capacity and other pods. */
+  readonly eligible: readonly Candidate[];
+  /** The pod's share of total CPU or total memory, whichever is larger. */
   readonly share: number;
 }
 
-export function askingOf(bins: readonly Bin[], volumes: VolumeIndex): (pod: PodFacts) => Asking {
-  const total = bins.reduce((sum, { size }) => plus(sum, size), NOTHING);
+export function needsOn(candidates: readonly Candidate[], volumes: VolumeIndex): (pod: PodFacts) => PodNeeds {
+  const total = candidates.reduce((sum, { allocatable }) => plus(sum, allocatable), NO_CAPACITY);
   return (pod) => {
-    const requests = pod.requests ?? NOTHING;
+    const requests = pod.requests ?? NO_CAPACITY;
     return {
       pod,
       requests,
-      bins: bins.filter(({ node }) => obstacle(pod, node, volumes) === null),
+      eligible: candidates.filter(({ node }) => obstacle(pod, node, volumes) === null),
       share: Math.max(
-        part(requests.cpuMillis, total.cpuMillis),
-        part(requests.memoryBytes, total.memoryBytes),
+        fraction(requests.cpuMillis, total.cpuMillis),
+        fraction(requests.memoryBytes, total.memoryBytes),
       ),
     };
   };
 }
 
-export function fitting({ pod, requests, bins }: Asking, beside: Beside): Bin[] {
-  const objection = beside.objection(pod);
-  return bins.filter(({ node, free }) => fits(requests, free) && objection(node) === null);
+export function fitting({ pod, requests, eligible }: PodNeeds, constraints: Constraints): Candidate[] {
+  const filter = constraints.filter(pod);
+  return eligible.filter(({ node, free }) => fits(requests, free) && filter(node) === null);
 }
 
-/** For people, as the scheduler would put it: how many nodes fail for which reason. */
+/** Counts the nodes that fail for each reason, like the scheduler's message. */
 export function whyUnplaced(
-  { pod, requests, bins: possible }: Asking,
-  bins: readonly Bin[],
+  { pod, requests, eligible }: PodNeeds,
+  candidates: readonly Candidate[],
   volumes: VolumeIndex,
-  beside: Beside,
+  constraints: Constraints,
 ): string {
-  const objection = beside.objection(pod);
+  const filter = constraints.filter(pod);
   const counts = new Map<string, number>();
-  for (const bin of bins) {
-    const why = obstacle(pod, bin.node, volumes) ?? objection(bin.node) ?? shortage(requests, bin.free);
+  for (const candidate of candidates) {
+    const why =
+      obstacle(pod, candidate.node, volumes) ?? filter(candidate.node) ?? shortage(requests, candidate.free);
     counts.set(why, (counts.get(why) ?? 0) + 1);
   }
   const reasons = [...counts].sort(([, a], [, b]) => b - a).map(([why, count]) => `${count} ${why}`);
-  const asked = `asks for ${requests.cpuMillis}m CPU and ${Math.ceil(requests.memoryBytes / 2 ** 20)} Mi`;
-  const where =
-    bins.length === 0 ? "there is no node to go to" : `of ${bins.length} nodes: ${reasons.join(", ")}`;
-  return possible.length > 0 ? `${asked}; ${where}` : where;
+  const requested = `requests ${requests.cpuMillis}m CPU and ${Math.ceil(requests.memoryBytes / 2 ** 20)} Mi`;
+  const summary =
+    candidates.length === 0 ? "no node is available" : `of ${candidates.length} nodes: ${reasons.join(", ")}`;
+  return eligible.length > 0 ? `${requested}; ${summary}` : summary;
 }

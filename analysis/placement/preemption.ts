@@ -1,191 +1,192 @@
 /**
- * Who gets which place where there is not room for all: pods of higher priority first, and where one finds none, others of lower
- * priority have to go. As the scheduler does it (pkg/scheduler/framework: plugins/defaultpreemption `SelectVictimsOnNode`, preemption
- * `pickOneNodeForPreemption`), but for how long pods have been running, which is not read.
+ * Places pods by priority if not all of them fit. A pod that does not fit preempts pods of lower priority. This follows
+ * the scheduler (pkg/scheduler/framework: plugins/defaultpreemption `SelectVictimsOnNode`, preemption
+ * `pickOneNodeForPreemption`), except that pods' start times are not read.
  */
-import { fitting, type Asking } from "./pod-needs.ts";
-import type { Beside } from "./constraints.ts";
-import { fits, holdsRoom, minus, plus, roomOf, tightest, type Bin } from "./capacity.ts";
+import { fitting, type PodNeeds } from "./pod-needs.ts";
+import type { Constraints } from "./constraints.ts";
+import { fits, usesCapacity, minus, plus, usageOf, tightest, type Candidate } from "./capacity.ts";
 import { BudgetIndex } from "../budgets/budgets.ts";
 import { Heap } from "../support/heap.ts";
 import type { BudgetFacts, Inventory, PodFacts } from "../inventory.ts";
 
 export interface Victim {
   readonly pod: PodFacts;
-  /** `namespace/name` of a budget that allows no eviction now: the scheduler breaks it where it has no choice. */
-  readonly breaks: string | null;
+  /** `namespace/name` of a budget that allows no eviction now. The scheduler violates it if there is no alternative. */
+  readonly violates: string | null;
 }
 
 export interface Preemption {
-  /** Finds room only like this. */
+  /** The pod that fits only by preemption. */
   readonly pod: PodFacts;
   readonly node: string;
   readonly victims: readonly Victim[];
 }
 
-export interface Ranking {
-  /** Pod to node; those that had to go and found another place are among them. */
+export interface PriorityPlacement {
+  /** The node of each pod, including victims that fit elsewhere. */
   readonly placed: ReadonlyMap<PodFacts, string>;
   readonly preemptions: readonly Preemption[];
-  /** Which pods that had to go, and that somebody makes again, find no other place. */
-  readonly displaced: readonly Asking[];
+  /** Victims that are recreated but fit nowhere else. */
+  readonly displaced: readonly PodNeeds[];
 }
 
 export const priorityOf = ({ priority = 0 }: Pick<PodFacts, "priority">): number => priority;
 
-/** The scheduler goes on with as many nodes (DefaultPreemptionArgs, `minCandidateNodesAbsolute`). */
-const CANDIDATES = 100;
+/** The scheduler stops searching at this many nodes (DefaultPreemptionArgs, `minCandidateNodesAbsolute`). */
+const MAX_CHOICES = 100;
 
-interface Place {
-  readonly bins: readonly Bin[];
-  /** Has the pods of these bins. Both are left as they are in the end. */
-  readonly beside: Beside;
-  readonly askingOf: (pod: PodFacts) => Asking;
+interface SchedulingState {
+  readonly candidates: readonly Candidate[];
+  /** Tracks the pods on the candidates. `placeByPriority` updates both to the final state. */
+  readonly constraints: Constraints;
+  readonly needsOf: (pod: PodFacts) => PodNeeds;
 }
 
 export function placeByPriority(
   inventory: Inventory,
-  asking: readonly Asking[],
-  { bins, beside, askingOf }: Place,
-): Ranking {
-  const waiting = new Heap<Asking>(
-    (a, b) => priorityOf(b.pod) - priorityOf(a.pod) || a.bins.length - b.bins.length || b.share - a.share,
+  pending: readonly PodNeeds[],
+  { candidates, constraints, needsOf }: SchedulingState,
+): PriorityPlacement {
+  const waiting = new Heap<PodNeeds>(
+    (a, b) =>
+      priorityOf(b.pod) - priorityOf(a.pod) || a.eligible.length - b.eligible.length || b.share - a.share,
   );
-  for (const one of asking) waiting.push(one);
-  const given = new Set(asking.map(({ pod }) => pod));
-  const rivals = new Rivals(inventory, bins, beside, given);
+  for (const one of pending) waiting.push(one);
+  const given = new Set(pending.map(({ pod }) => pod));
+  const selector = new VictimSelector(inventory, candidates, constraints, given);
   const placed = new Map<PodFacts, string>();
   const preemptions: Preemption[] = [];
-  const displaced: Asking[] = [];
+  const displaced: PodNeeds[] = [];
   for (let one = waiting.pop(); one !== undefined; one = waiting.pop()) {
     const { pod, requests } = one;
-    let bin = tightest(fitting(one, beside), requests);
-    if (bin === undefined && pod.neverPreempts !== true) {
-      const choice = rivals.choose(one);
+    let candidate = tightest(fitting(one, constraints), requests);
+    if (candidate === undefined && pod.neverPreempts !== true) {
+      const choice = selector.choose(one);
       if (choice !== null) {
-        ({ bin } = choice);
-        const victims = rivals.end(choice);
-        preemptions.push({ pod, node: bin.node.name, victims });
-        // The others of them have no other place by their nature, or nobody makes them again.
+        ({ candidate } = choice);
+        const victims = selector.preempt(choice);
+        preemptions.push({ pod, node: candidate.node.name, victims });
+        // A DaemonSet pod cannot run elsewhere, and a pod without a controller is not recreated.
         for (const { pod: victim } of victims)
           if (victim.controller !== null && victim.controller.kind !== "DaemonSet")
-            waiting.push(askingOf(victim));
+            waiting.push(needsOf(victim));
       }
     }
-    if (bin === undefined) {
+    if (candidate === undefined) {
       if (!given.has(pod)) displaced.push(one);
       continue;
     }
-    bin.free = minus(bin.free, roomOf(pod));
-    beside.add(pod, bin.node.name);
-    placed.set(pod, bin.node.name);
+    candidate.free = minus(candidate.free, usageOf(pod));
+    constraints.add(pod, candidate.node.name);
+    placed.set(pod, candidate.node.name);
   }
   return { placed, preemptions, displaced };
 }
 
 interface Choice {
-  readonly bin: Bin;
+  readonly candidate: Candidate;
   readonly victims: readonly PodFacts[];
-  /** How many of them a budget would have kept. */
-  readonly broken: number;
+  /** Number of victims whose preemption violates a budget. */
+  readonly violations: number;
 }
 
-/** Pods that are on the nodes already. */
-class Rivals {
-  /** By node. */
-  readonly #there = new Map<string, Set<PodFacts>>();
-  readonly #beside: Beside;
+/** Chooses victims among the pods that are already on the nodes. */
+class VictimSelector {
+  readonly #podsByNode = new Map<string, Set<PodFacts>>();
+  readonly #constraints: Constraints;
   readonly #budgets: BudgetIndex;
   readonly #covers = new Map<PodFacts, readonly BudgetFacts[]>();
-  /** How many more evictions each allows. */
+  /** How many more evictions each budget allows. */
   readonly #allowed: Map<BudgetFacts, number>;
 
   constructor(
     { pods, budgets }: Inventory,
-    bins: readonly Bin[],
-    beside: Beside,
+    candidates: readonly Candidate[],
+    constraints: Constraints,
     moving: ReadonlySet<PodFacts>,
   ) {
-    this.#beside = beside;
+    this.#constraints = constraints;
     this.#budgets = new BudgetIndex(budgets);
     this.#allowed = new Map(budgets.map((budget) => [budget, budget.status?.disruptionsAllowed ?? 0]));
-    for (const { node } of bins) this.#there.set(node.name, new Set());
+    for (const { node } of candidates) this.#podsByNode.set(node.name, new Set());
     for (const pod of pods)
-      if (holdsRoom(pod) && !pod.terminating && !moving.has(pod))
-        this.#there.get(pod.nodeName ?? "")?.add(pod);
+      if (usesCapacity(pod) && !pod.terminating && !moving.has(pod))
+        this.#podsByNode.get(pod.nodeName ?? "")?.add(pod);
   }
 
-  /** The node on which it does the least harm; null: there is none. */
-  choose(one: Asking): Choice | null {
+  /** Picks the node where preemption does the least harm; null if it helps on none. */
+  choose(one: PodNeeds): Choice | null {
     const choices: Choice[] = [];
-    for (const bin of one.bins) {
-      const choice = this.#on(bin, one);
+    for (const candidate of one.eligible) {
+      const choice = this.#victimsOn(candidate, one);
       if (choice !== null) choices.push(choice);
-      if (choices.length === CANDIDATES) break;
+      if (choices.length === MAX_CHOICES) break;
     }
     const [best] = choices.sort(
       (a, b) =>
-        a.broken - b.broken ||
-        highest(a) - highest(b) ||
-        sum(a) - sum(b) ||
+        a.violations - b.violations ||
+        highestPriority(a) - highestPriority(b) ||
+        prioritySum(a) - prioritySum(b) ||
         a.victims.length - b.victims.length,
     );
     return best ?? null;
   }
 
-  end({ bin, victims }: Choice): Victim[] {
+  preempt({ candidate, victims }: Choice): Victim[] {
     return victims.map((pod) => {
-      this.#leave(bin, pod);
-      this.#there.get(bin.node.name)?.delete(pod);
+      this.#remove(candidate, pod);
+      this.#podsByNode.get(candidate.node.name)?.delete(pod);
       const covering = this.#covering(pod);
-      const broken = covering.find((one) => (this.#allowed.get(one) ?? 0) <= 0);
+      const exhausted = covering.find((one) => (this.#allowed.get(one) ?? 0) <= 0);
       for (const one of covering) this.#allowed.set(one, (this.#allowed.get(one) ?? 0) - 1);
-      return { pod, breaks: broken === undefined ? null : `${broken.namespace}/${broken.name}` };
+      return { pod, violates: exhausted === undefined ? null : `${exhausted.namespace}/${exhausted.name}` };
     });
   }
 
-  /** Without all that have lower priority; then one after the other is let back who leaves it room. */
-  #on(bin: Bin, { pod, requests }: Asking): Choice | null {
-    const lower = [...(this.#there.get(bin.node.name) ?? [])].filter(
+  /** Removes all pods of lower priority, then restores each one that still leaves room for the pod. */
+  #victimsOn(candidate: Candidate, { pod, requests }: PodNeeds): Choice | null {
+    const lower = [...(this.#podsByNode.get(candidate.node.name) ?? [])].filter(
       (one) => priorityOf(one) < priorityOf(pod),
     );
-    const most = lower.reduce((free, one) => plus(free, roomOf(one)), bin.free);
+    const most = lower.reduce((free, one) => plus(free, usageOf(one)), candidate.free);
     if (lower.length === 0 || !fits(requests, most)) return null;
-    const can = (): boolean => fits(requests, bin.free) && this.#beside.objection(pod)(bin.node) === null;
-    for (const one of lower) this.#leave(bin, one);
-    const possible = can();
-    const { breaking, others } = this.#byBudget(lower);
+    const podFits = (): boolean =>
+      fits(requests, candidate.free) && this.#constraints.filter(pod)(candidate.node) === null;
+    for (const one of lower) this.#remove(candidate, one);
+    const possible = podFits();
+    const { violating, others } = this.#byBudget(lower);
     const victims: PodFacts[] = [];
-    let broken = 0;
-    for (const one of [...breaking, ...others]) {
-      this.#comeBack(bin, one);
-      if (!possible || can()) continue;
-      this.#leave(bin, one);
+    let violations = 0;
+    for (const one of [...violating, ...others]) {
+      this.#restore(candidate, one);
+      if (!possible || podFits()) continue;
+      this.#remove(candidate, one);
       victims.push(one);
-      if (breaking.includes(one)) broken += 1;
+      if (violating.includes(one)) violations += 1;
     }
-    for (const one of victims) this.#comeBack(bin, one);
-    return possible ? { bin, victims, broken } : null;
+    for (const one of victims) this.#restore(candidate, one);
+    return possible ? { candidate, victims, violations } : null;
   }
 
-  /** Each in the order of their priority, highest first. */
-  #byBudget(pods: readonly PodFacts[]): { breaking: PodFacts[]; others: PodFacts[] } {
+  /** Both lists are sorted by priority, highest first. */
+  #byBudget(pods: readonly PodFacts[]): { violating: PodFacts[]; others: PodFacts[] } {
     const left = new Map<BudgetFacts, number>();
-    const breaking: PodFacts[] = [];
+    const violating: PodFacts[] = [];
     const others: PodFacts[] = [];
     for (const pod of pods.toSorted((a, b) => priorityOf(b) - priorityOf(a))) {
-      let breaks = false;
+      let violates = false;
       for (const budget of this.#covering(pod)) {
         const allowed = (left.get(budget) ?? this.#allowed.get(budget) ?? 0) - 1;
         left.set(budget, allowed);
-        if (allowed < 0) breaks = true;
+        if (allowed < 0) violates = true;
       }
-      (breaks ? breaking : others).push(pod);
+      (violates ? violating : others).push(pod);
     }
-    return { breaking, others };
+    return { violating, others };
   }
 
-  /** Asked for again and again. */
+  /** Cached, because it is called for the same pods many times. */
   #covering(pod: PodFacts): readonly BudgetFacts[] {
     const known = this.#covers.get(pod);
     if (known !== undefined) return known;
@@ -194,16 +195,17 @@ class Rivals {
     return covering;
   }
 
-  #leave(bin: Bin, pod: PodFacts): void {
-    bin.free = plus(bin.free, roomOf(pod));
-    this.#beside.remove(pod, bin.node.name);
+  #remove(candidate: Candidate, pod: PodFacts): void {
+    candidate.free = plus(candidate.free, usageOf(pod));
+    this.#constraints.remove(pod, candidate.node.name);
   }
 
-  #comeBack(bin: Bin, pod: PodFacts): void {
-    bin.free = minus(bin.free, roomOf(pod));
-    this.#beside.add(pod, bin.node.name);
+  #restore(candidate: Candidate, pod: PodFacts): void {
+    candidate.free = minus(candidate.free, usageOf(pod));
+    this.#constraints.add(pod, candidate.node.name);
   }
 }
 
-const highest = ({ victims }: Choice): number => Math.max(...victims.map(priorityOf));
-const sum = ({ victims }: Choice): number => victims.reduce((total, pod) => total + priorityOf(pod), 0);
+const highestPriority = ({ victims }: Choice): number => Math.max(...victims.map(priorityOf));
+const prioritySum = ({ victims }: Choice): number =>
+  victims.reduce((total, pod) => total + priorityOf(pod), 0);

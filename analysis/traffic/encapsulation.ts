@@ -1,20 +1,27 @@
 /**
- * Pods of two VPCs reach each other over a peering only in packets between their nodes: AWS drops what comes from, or goes to, an
- * address of neither VPC. A pod network that routes plain packets works within one subnet, and stops at the peering.
+ * Pod traffic crosses a VPC peering only if it is encapsulated between nodes, because AWS drops packets whose source or
+ * destination is in neither VPC. Unencapsulated routing works within one subnet but stops at the peering.
  */
 import { z } from "zod";
-import { refuse, type Finding } from "../finding.ts";
+import { defineRule, type Finding } from "../finding.ts";
+
+const PODS_UNREACHABLE = defineRule({
+  code: "PODS-UNREACHABLE",
+  severity: "refuse",
+  rule: "a VPC peering carries only traffic between addresses of its two VPCs (VPC peering guide)",
+  repair: "enable encapsulation in the CNI, and allow its protocol in the nodes' security groups",
+});
 
 const Named = z.object({ metadata: z.object({ name: z.string() }) });
 
-/** Calico's. A pool that says nothing has neither. */
+/** Calico's IPPool. Both encapsulation modes are off by default. */
 const IpPool = Named.extend({
   kind: z.literal("IPPool"),
   spec: z.object({
     ipipMode: z.string().default("Never"),
     vxlanMode: z.string().default("Never"),
     disabled: z.boolean().default(false),
-    /** Pods are `Workload`; others have the addresses of load balancers or tunnels alone. */
+    /** Only pools with `Workload` hold pod addresses. The others are for load balancers or tunnels. */
     allowedUses: z.array(z.string()).default(["Workload"]),
   }),
 });
@@ -24,29 +31,27 @@ const ConfigMap = Named.extend({
   data: z.record(z.string(), z.string()).default({}),
 });
 
-/** @param objects as the API gives them */
+/** @param objects raw Kubernetes API objects */
 export const encapsulationFindings = (objects: readonly unknown[]): Finding[] =>
   objects.flatMap((object) => {
-    const found = poolOf(object) ?? settingOf(object);
+    const found = fromIpPool(object) ?? fromConfigMap(object);
     if (found === null) return [];
     return [
-      refuse(
-        "PODS-UNREACHABLE",
+      PODS_UNREACHABLE(
         found.subject,
-        `${found.setting}: pods send plain packets, and these stop at the peering`,
-        "a VPC peering carries addresses of its two VPCs only (VPC peering guide)",
-        found.repair,
+        `${found.setting}, so pod traffic is not encapsulated and stops at the peering`,
+        { repair: found.repair },
       ),
     ];
   });
 
-interface Plain {
+interface Unencapsulated {
   readonly subject: string;
   readonly setting: string;
   readonly repair: string;
 }
 
-function poolOf(object: unknown): Plain | null {
+function fromIpPool(object: unknown): Unencapsulated | null {
   const { data } = IpPool.safeParse(object);
   if (data === undefined || data.spec.disabled || !data.spec.allowedUses.includes("Workload")) return null;
   const { ipipMode, vxlanMode } = data.spec;
@@ -55,22 +60,22 @@ function poolOf(object: unknown): Plain | null {
     subject: `IPPool ${data.metadata.name}`,
     setting: "ipipMode and vxlanMode are Never",
     repair:
-      "set one of them to CrossSubnet, and let the nodes' security groups admit it (IP protocol 4, or UDP 4789)",
+      "set one of them to CrossSubnet, and allow it in the nodes' security groups (IP protocol 4, or UDP 4789)",
   };
 }
 
-function settingOf(object: unknown): Plain | null {
+function fromConfigMap(object: unknown): Unencapsulated | null {
   const { data: map } = ConfigMap.safeParse(object);
   if (map === undefined) return null;
   const subject = `ConfigMap ${map.metadata.name}`;
   if (map.metadata.name === "cilium-config") {
     const { "routing-mode": mode, tunnel, ipam } = map.data;
-    // With ENI pods have addresses of their VPC.
+    // In ENI mode, pods have VPC addresses.
     if ((mode !== "native" && tunnel !== "disabled") || ipam === "eni") return null;
     return {
       subject,
       setting: mode === undefined ? "tunnel is disabled" : `routing-mode is ${mode}`,
-      repair: "set routing-mode to tunnel, and let the nodes' security groups admit UDP 8472",
+      repair: "set routing-mode to tunnel, and allow UDP 8472 in the nodes' security groups",
     };
   }
   if (map.metadata.name !== "kube-flannel-cfg") return null;
@@ -79,6 +84,6 @@ function settingOf(object: unknown): Plain | null {
   return {
     subject,
     setting: `the backend is ${backend}`,
-    repair: "set it to vxlan, and let the nodes' security groups admit UDP 8472",
+    repair: "set it to vxlan, and allow UDP 8472 in the nodes' security groups",
   };
 }

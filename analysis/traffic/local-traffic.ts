@@ -1,16 +1,35 @@
 /**
- * Services with `externalTrafficPolicy: Local`: a node answers for its own pods only. That one without a pod fails its health check
- * is right; an outage is when no node is left that has one, or when a pod goes before the load balancer has noticed.
+ * With `externalTrafficPolicy: Local`, a node serves only its own pods, so a node without one is expected to fail its
+ * health check. An outage occurs if no node has a pod left, or if a pod stops before the load balancer notices.
  */
 import type { AwsFacts, TargetGroupFacts } from "../aws.ts";
 import { servingPods } from "../workloads/endpoints.ts";
-import { refuse, warn, type Finding } from "../finding.ts";
+import { defineRule, type Finding } from "../finding.ts";
 import type { Inventory, PodFacts, ServiceFacts } from "../inventory.ts";
 
-/** Of AWS's load balancers, where nothing else is known: 3 checks, 30 seconds apart. */
-const USUAL = { healthCheckIntervalSeconds: 30, unhealthyThreshold: 3 };
+const LOCAL_LAST = defineRule({
+  code: "LOCAL-LAST",
+  severity: "refuse",
+  rule: "with externalTrafficPolicy Local, only nodes with a Ready pod of the Service receive connections (Kubernetes, source IP for Services)",
+  repair:
+    "first run a Ready pod on the remaining nodes in each zone of the load balancer, or set the policy to Cluster during the drain",
+});
 
-/** @param evicted a drain leaves pods of DaemonSets where they are, and load balancers send to cordoned nodes too (kubernetes#90823) */
+const LOCAL_HASTY = defineRule({
+  code: "LOCAL-HASTY",
+  severity: "warn",
+  rule: "with externalTrafficPolicy Local, a node that has lost its pod receives and drops connections until enough health checks have failed",
+  repair:
+    "keep the pods serving until the load balancer notices (preStop, with a longer grace period), or deregister the nodes first",
+});
+
+/** Assumed for an AWS load balancer whose health check is unknown. */
+const DEFAULT_CHECK = { healthCheckIntervalSeconds: 30, unhealthyThreshold: 3 };
+
+/**
+ * @param evicted excludes DaemonSet pods, which keep serving because load balancers also send to cordoned nodes
+ * (kubernetes#90823)
+ */
 export function localTrafficFindings(
   inventory: Inventory,
   aws: AwsFacts | undefined,
@@ -18,63 +37,61 @@ export function localTrafficFindings(
 ): Finding[] {
   return (inventory.services ?? [])
     .filter((service) => service.externalTrafficPolicy === "Local" && service.type !== "ClusterIP")
-    .flatMap((service) => judge(inventory, service, new Set(evicted), healthCheckOf(service, aws)));
+    .flatMap((service) => serviceFindings(inventory, service, new Set(evicted), healthCheckOf(service, aws)));
 }
 
 type HealthCheck = Pick<TargetGroupFacts, "healthCheckIntervalSeconds" | "unhealthyThreshold">;
 
-/** Until a target that fails is known to. */
-const secondsOf = ({ healthCheckIntervalSeconds, unhealthyThreshold }: HealthCheck): number =>
+/** Time until a failing target is marked unhealthy. */
+const detectionSeconds = ({ healthCheckIntervalSeconds, unhealthyThreshold }: HealthCheck): number =>
   healthCheckIntervalSeconds * unhealthyThreshold;
 
 function healthCheckOf(
   { ports, healthCheckNodePort, healthCheck }: ServiceFacts,
   aws: AwsFacts | undefined,
 ): HealthCheck {
-  const own = [healthCheckNodePort, ...ports.map(({ nodePort }) => nodePort)];
-  // One for each of its ports: the slowest to notice counts.
+  const nodePorts = [healthCheckNodePort, ...ports.map(({ nodePort }) => nodePort)];
+  // There is one target group per port. The slowest to notice decides.
   const [slowest] = (aws?.targetGroups ?? [])
-    .filter(({ port }) => own.includes(port))
-    .toSorted((a, b) => secondsOf(b) - secondsOf(a));
+    .filter(({ port }) => nodePorts.includes(port))
+    .toSorted((a, b) => detectionSeconds(b) - detectionSeconds(a));
   return (
     slowest ?? {
-      healthCheckIntervalSeconds: healthCheck?.intervalSeconds ?? USUAL.healthCheckIntervalSeconds,
-      unhealthyThreshold: healthCheck?.unhealthyThreshold ?? USUAL.unhealthyThreshold,
+      healthCheckIntervalSeconds: healthCheck?.intervalSeconds ?? DEFAULT_CHECK.healthCheckIntervalSeconds,
+      unhealthyThreshold: healthCheck?.unhealthyThreshold ?? DEFAULT_CHECK.unhealthyThreshold,
     }
   );
 }
 
-function judge(
+function serviceFindings(
   inventory: Inventory,
   service: ServiceFacts,
   evicted: ReadonlySet<PodFacts>,
   check: HealthCheck,
 ): Finding[] {
   const serving = servingPods(inventory, service);
-  const leaving = serving.filter((pod) => evicted.has(pod));
-  if (leaving.length === 0) return [];
+  const lost = serving.filter((pod) => evicted.has(pod));
+  if (lost.length === 0) return [];
   const subject = `Service ${service.namespace}/${service.name}`;
-  if (leaving.length === serving.length) {
+  if (lost.length === serving.length) {
     return [
-      refuse(
-        "LOCAL-LAST",
+      LOCAL_LAST(
         subject,
-        `all its ${serving.length} Ready pods are on the nodes to drain: then no node answers for it`,
-        "with externalTrafficPolicy Local only a node with a Ready pod of the Service gets connections (Kubernetes, source IP for Services)",
-        "have a Ready pod on the nodes that stay first, one in each zone of the load balancer; or set the policy to Cluster meanwhile",
+        `all its ${serving.length} Ready pods are on the nodes to drain, so no node would serve it`,
       ),
     ];
   }
-  const needed = secondsOf(check);
-  const shortest = Math.min(...leaving.map(({ gracePeriodSeconds }) => gracePeriodSeconds));
+  const needed = detectionSeconds(check);
+  const shortest = Math.min(...lost.map(({ gracePeriodSeconds }) => gracePeriodSeconds));
   if (shortest >= needed) return [];
   return [
-    warn(
-      "LOCAL-HASTY",
+    LOCAL_HASTY(
       subject,
-      `its pods may end after ${shortest} s, and the load balancer takes up to ${needed} s to notice`,
-      `until ${check.unhealthyThreshold} checks, ${check.healthCheckIntervalSeconds} s apart, have failed, connections still come to the node and are dropped`,
-      `have the pods serve on for ${needed} s after they were told to end (preStop, with a grace period longer than that), or deregister the nodes first`,
+      `its pods may terminate after ${shortest} s, and the load balancer takes up to ${needed} s to notice ` +
+        `(${check.unhealthyThreshold} checks, ${check.healthCheckIntervalSeconds} s apart)`,
+      {
+        repair: `keep the pods serving for ${needed} s after termination starts (preStop, with a grace period longer than that), or deregister the nodes first`,
+      },
     ),
   ];
 }

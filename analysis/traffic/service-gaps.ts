@@ -1,77 +1,87 @@
-/** Services that would have nobody left to answer: while a drain moves their pods, or for good when nodes end. */
-import { BudgetIndex, budgetRule, desiredHealthy, expectedPods, membersOf } from "../budgets/budgets.ts";
-import { backings } from "../workloads/endpoints.ts";
-import { warn, type Finding } from "../finding.ts";
+/**
+ * Finds Services that would have no ready endpoint, temporarily during a drain or permanently when nodes are
+ * terminated.
+ */
+import { BudgetIndex, budgetRule, desiredHealthy, expectedPods, podsByBudget } from "../budgets/budgets.ts";
+import { backendsByService } from "../workloads/endpoints.ts";
+import { defineRule, type Finding } from "../finding.ts";
 import type { Inventory, PodFacts } from "../inventory.ts";
 import { Owners } from "../workloads/owners.ts";
 
+const SERVICE_GAP = defineRule({
+  code: "SERVICE-GAP",
+  severity: "warn",
+  rule: "a Service sends connections only to ready endpoints; without a PodDisruptionBudget, kubectl drain evicts all pods at once, and a single pod has no fallback",
+  repair:
+    "before the drain, run a ready endpoint on the remaining nodes, or add a budget that always keeps one",
+});
+
+const SERVICE_ENDS = defineRule({
+  code: "SERVICE-ENDS",
+  severity: "hold",
+  rule: "a Service sends connections only to ready endpoints, so it needs one on a remaining node",
+  repair: "first run a ready endpoint on a remaining node; check with kubectl get endpointslices -A -o wide",
+});
+
 const LISTED = 3;
 
-/** @param leaving pods that the drain evicts */
-export function serviceGapFindings(inventory: Inventory, leaving: readonly PodFacts[]): Finding[] {
-  const gone = new Set(leaving);
+export function serviceGapFindings(inventory: Inventory, evicted: readonly PodFacts[]): Finding[] {
+  const gone = new Set(evicted);
   const keeps = keptByBudgets(inventory);
-  return without(inventory, gone)
+  return affectedServices(inventory, gone)
     .filter(({ ready }) => !keeps(ready))
-    .map(({ key, ready, waiting }) =>
-      warn(
-        "SERVICE-GAP",
+    .map(({ key, ready, unready }) =>
+      SERVICE_GAP(
         `Service ${key}`,
-        `${all(ready)} on the nodes to drain, and no budget keeps one there${others(waiting)}: ` +
-          "nobody answers for it until a substitute is Ready",
-        "a Service sends connections to ready endpoints only; kubectl drain evicts all at once what has no budget, and a single pod is alone",
-        "have a ready endpoint on the nodes that stay before the drain, or a budget that keeps one at any time",
+        `${readyText(ready)} on the nodes to drain, and no budget keeps one running${unreadyText(unready)}, ` +
+          "so it is down until a replacement pod is Ready",
       ),
     );
 }
 
-/** Those of DaemonSets count too: a drain leaves them where they are, and the end of their node does not. */
+/** Includes DaemonSet pods, which survive a drain but not the termination of their node. */
 export function serviceEndFindings(inventory: Inventory, nodes: readonly string[]): Finding[] {
-  const ending = new Set(nodes);
-  const gone = inventory.pods.filter(({ nodeName }) => nodeName !== null && ending.has(nodeName));
-  return without(inventory, new Set(gone)).map(({ key, ready, waiting }) => ({
-    ...warn(
-      "SERVICE-ENDS",
+  const terminated = new Set(nodes);
+  const gone = inventory.pods.filter(({ nodeName }) => nodeName !== null && terminated.has(nodeName));
+  return affectedServices(inventory, new Set(gone)).map(({ key, ready, unready }) =>
+    SERVICE_ENDS(
       `Service ${key}`,
-      `${all(ready)} on the nodes that end${others(waiting)}: nobody would answer for it`,
-      "a Service sends connections to ready endpoints only, wherever they are",
-      "have a ready endpoint on a node that stays first: kubectl get endpointslices -A -o wide",
+      `${readyText(ready)} on the nodes to terminate${unreadyText(unready)}, so it would be down`,
     ),
-    severity: "hold",
-  }));
+  );
 }
 
-interface Lonely {
+interface AffectedService {
   /** `namespace/name`. */
   readonly key: string;
   readonly ready: readonly PodFacts[];
   /** How many endpoints elsewhere are not ready. */
-  readonly waiting: number;
+  readonly unready: number;
 }
 
-/** Services with ready endpoints, all of them among these pods. */
-function without(inventory: Inventory, gone: ReadonlySet<PodFacts>): Lonely[] {
-  const behind = backings(inventory);
+/** The Services whose ready endpoints are all among these pods. */
+function affectedServices(inventory: Inventory, gone: ReadonlySet<PodFacts>): AffectedService[] {
+  const byService = backendsByService(inventory);
   return (inventory.services ?? []).flatMap(({ namespace, name }) => {
     const key = `${namespace}/${name}`;
-    const backing = behind.get(key);
-    // Addresses that are nobody's pod stay, wherever the pods go.
-    if (backing === undefined || backing.written || backing.ready.size === 0) return [];
-    const ready = [...backing.ready];
+    const backends = byService.get(key);
+    // An address that does not belong to a pod is unaffected.
+    if (backends === undefined || backends.external || backends.ready.size === 0) return [];
+    const ready = [...backends.ready];
     if (!ready.every((pod) => gone.has(pod))) return [];
-    return [{ key, ready, waiting: [...backing.waiting].filter((pod) => !gone.has(pod)).length }];
+    return [{ key, ready, unready: [...backends.unready].filter((pod) => !gone.has(pod)).length }];
   });
 }
 
-/** Whether a budget keeps one of these pods at any time: it wants more healthy pods than it has elsewhere. */
+/** A budget always keeps one of these pods if it needs more healthy pods than it has elsewhere. */
 export function keptByBudgets(inventory: Inventory): (ready: readonly PodFacts[]) => boolean {
   const index = new BudgetIndex(inventory.budgets);
-  const members = membersOf(inventory, index);
+  const members = podsByBudget(inventory, index);
   const owners = new Owners(inventory.workloads);
   return (ready) => {
     const own = new Set(ready);
     return [...new Set(ready.flatMap((pod) => index.covering(pod)))].some((budget) => {
-      // What the API server would not have taken is told by itself.
+      // An invalid budget is reported separately.
       if (budgetRule(budget).field === "invalid") return true;
       const selected = members.get(budget) ?? [];
       const elsewhere = selected.filter((pod) => pod.ready && !pod.terminating && !own.has(pod));
@@ -80,7 +90,7 @@ export function keptByBudgets(inventory: Inventory): (ready: readonly PodFacts[]
   };
 }
 
-function all(ready: readonly PodFacts[]): string {
+function readyText(ready: readonly PodFacts[]): string {
   const names = ready.slice(0, LISTED).map(({ name }) => name);
   const more = ready.length > LISTED ? `, and ${ready.length - LISTED} more` : "";
   return ready.length === 1
@@ -88,5 +98,5 @@ function all(ready: readonly PodFacts[]): string {
     : `all its ${ready.length} ready endpoints (${names.join(", ")}${more}) are`;
 }
 
-const others = (waiting: number): string =>
-  waiting === 0 ? "" : `, and ${waiting} elsewhere ${waiting === 1 ? "is" : "are"} not ready`;
+const unreadyText = (unready: number): string =>
+  unready === 0 ? "" : `, and ${unready} elsewhere ${unready === 1 ? "is" : "are"} not ready`;

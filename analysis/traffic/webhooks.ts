@@ -1,87 +1,96 @@
 /**
- * Admission webhooks whose own pods a drain takes away. With `failurePolicy: Fail` and nobody to answer, the API server refuses what
- * they are asked about: evictions, or new pods, their own substitutes among them.
+ * Admission webhooks whose own pods a drain evicts. If a webhook with `failurePolicy: Fail` is down, the API server
+ * rejects the requests that it covers: evictions or new pods, possibly including its own replacements.
  */
 import { servingPods } from "../workloads/endpoints.ts";
-import { refuse, warn, type Finding } from "../finding.ts";
+import { defineRule, type Finding } from "../finding.ts";
 import type { Inventory, PodFacts, WebhookFacts } from "../inventory.ts";
 import { matchesSelector } from "../workloads/selectors.ts";
 import { keptByBudgets } from "./service-gaps.ts";
 
-const RULE =
-  "a webhook with failurePolicy Fail that does not answer makes the API server refuse the request (Kubernetes, dynamic admission control)";
+const WEBHOOK_MAY_REFUSE = defineRule({
+  code: "WEBHOOK-MAY-REFUSE",
+  severity: "warn",
+  rule: "a webhook's answer to an eviction cannot be predicted (Strimzi's drain cleaner, for example, refuses evictions and moves the pods itself)",
+  repair:
+    "no action is needed, because refused evictions are retried; if one stays blocked, check the webhook's log",
+});
 
-/** @param going pods that end: a drain leaves those of DaemonSets where they are, and they go on answering */
-export function webhookFindings(inventory: Inventory, going: readonly PodFacts[]): Finding[] {
+const WEBHOOK_EVICTIONS = defineRule({
+  code: "WEBHOOK-EVICTIONS",
+  severity: "refuse",
+  rule: "the API server rejects evictions while a webhook for them with failurePolicy Fail is down (Kubernetes, dynamic admission control)",
+  repair:
+    "before the drain, raise the webhook's replicas so that one is Ready on the remaining nodes, or add a PodDisruptionBudget that keeps one",
+});
+
+const WEBHOOK_GAP = defineRule({
+  code: "WEBHOOK-GAP",
+  severity: "warn",
+  rule: "the API server rejects new pods while a webhook for them with failurePolicy Fail is down (Kubernetes, dynamic admission control)",
+  repair: WEBHOOK_EVICTIONS.repair,
+});
+
+const WEBHOOK_DEADLOCK = defineRule({
+  code: "WEBHOOK-DEADLOCK",
+  severity: "refuse",
+  rule: "a webhook with failurePolicy Fail that covers its own pods cannot recover once all of them are gone (Kubernetes, dynamic admission control)",
+  repair: `${WEBHOOK_EVICTIONS.repair}; also exclude the webhook's own namespace with its namespaceSelector`,
+});
+
+/** @param evicted excludes DaemonSet pods, which keep serving during a drain */
+export function webhookFindings(inventory: Inventory, evicted: readonly PodFacts[]): Finding[] {
   const { webhooks = [], namespaces = [] } = inventory;
   const labels = new Map(namespaces.map((one) => [one.name, one.labels]));
-  const surroundings = { going: new Set(going), labels, keeps: keptByBudgets(inventory) };
-  return webhooks.flatMap((webhook) => judge(inventory, webhook, surroundings));
+  const facts = { evicted: new Set(evicted), labels, keeps: keptByBudgets(inventory) };
+  return webhooks.flatMap((webhook) => singleWebhookFindings(inventory, webhook, facts));
 }
 
-interface Surroundings {
-  readonly going: ReadonlySet<PodFacts>;
+interface DrainFacts {
+  readonly evicted: ReadonlySet<PodFacts>;
   /** By namespace. */
   readonly labels: ReadonlyMap<string, Labels>;
-  /** One of these pods answers at any time. */
+  /** Whether a budget always keeps one of these pods. */
   readonly keeps: (serving: readonly PodFacts[]) => boolean;
 }
 
-function judge(
+function singleWebhookFindings(
   inventory: Inventory,
   webhook: WebhookFacts,
-  { going, labels, keeps }: Surroundings,
+  { evicted, labels, keeps }: DrainFacts,
 ): Finding[] {
   const { evictions, service } = webhook;
   if (!evictions && !webhook.pods) return [];
   const subject = `webhook ${webhook.name}`;
   const serving = service === null ? [] : servingPods(inventory, service);
-  const goes = serving.length > 0 && serving.every((pod) => going.has(pod)) && !keeps(serving);
-  if (!goes || !webhook.mustAnswer || (evictions && webhook.conditional)) {
+  const goesDown = serving.length > 0 && serving.every((pod) => evicted.has(pod)) && !keeps(serving);
+  if (!goesDown || !webhook.mustAnswer || (evictions && webhook.conditional)) {
     if (!evictions) return [];
-    return [
-      warn(
-        "WEBHOOK-MAY-REFUSE",
-        subject,
-        "is asked about each eviction, and may refuse some for a while",
-        "what a webhook answers is known only when it is asked (Strimzi's drain cleaner moves its pods by itself and refuses their evictions)",
-        "nothing: a refused eviction is tried again; look at its log if one is refused for long",
-      ),
-    ];
+    return [WEBHOOK_MAY_REFUSE(subject, "is called for each eviction, and may refuse some for a while")];
   }
-  const where = `all its ${serving.length} Ready pods are on the nodes to drain, and no budget keeps one`;
-  const repair =
-    "raise its replicas and have one Ready on the nodes that stay, before the drain; or give it a budget that keeps one";
-  if (evictions)
-    return [
-      refuse("WEBHOOK-EVICTIONS", subject, `${where}: then no pod can be evicted any more`, RULE, repair),
-    ];
-  const itself = serving.some(
+  const cause = `all its ${serving.length} Ready pods are on the nodes to drain, and no budget keeps one`;
+  if (evictions) return [WEBHOOK_EVICTIONS(subject, `${cause}, so no further pod could be evicted`)];
+  const coversItself = serving.some(
     (pod) =>
       !webhook.conditional &&
       matchesSelector(webhook.namespaceSelector, labelsOf(pod.namespace, labels)) &&
       matchesSelector(webhook.objectSelector, pod.labels),
   );
-  if (itself)
+  if (coversItself)
     return [
-      refuse(
-        "WEBHOOK-DEADLOCK",
+      WEBHOOK_DEADLOCK(
         subject,
-        `${where}, and it is asked about its own pods too: no substitute can start, nor any other pod`,
-        RULE,
-        `${repair}; and leave its own namespace out by its namespaceSelector`,
+        `${cause}; it also covers its own pods, so neither its replacements nor other pods could start`,
       ),
     ];
-  return [
-    warn("WEBHOOK-GAP", subject, `${where}: no pod that it is asked about can start meanwhile`, RULE, repair),
-  ];
+  return [WEBHOOK_GAP(subject, `${cause}, so no pod that it covers can start until it is back`)];
 }
 
 type Labels = Readonly<Record<string, string>>;
 
 const NAME_LABEL = "kubernetes.io/metadata.name";
 
-/** Of a namespace that was not read its name alone is known. */
+/** If a namespace was not read, only its name label is known. */
 const labelsOf = (namespace: string, known: ReadonlyMap<string, Labels>): Labels => ({
   [NAME_LABEL]: namespace,
   ...known.get(namespace),

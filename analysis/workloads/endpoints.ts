@@ -1,8 +1,8 @@
-/** Which pods a Service's connections go to. */
+/** Finds the pods that receive a Service's connections. */
 import type { EndpointFacts, Inventory, PodFacts, ServiceFacts } from "../inventory.ts";
 import { SelectorIndex } from "./selector-index.ts";
 
-/** What the endpoint controller makes of these Services and pods: for files that have both, and no EndpointSlice. */
+/** Predicts the endpoint controller's output, for files that have Services and pods but no EndpointSlices. */
 export function expectedEndpoints(
   services: readonly ServiceFacts[],
   pods: readonly PodFacts[],
@@ -10,7 +10,7 @@ export function expectedEndpoints(
   const index = new SelectorIndex<ServiceFacts>();
   for (const service of services) {
     const { namespace, selector } = service;
-    // Without a selector somebody else writes them down.
+    // The controller does not manage the endpoints of a Service without a selector.
     if (Object.keys(selector).length > 0)
       index.add(namespace, { matchLabels: selector, matchExpressions: [] }, service);
   }
@@ -26,40 +26,41 @@ export function expectedEndpoints(
     );
 }
 
-type Read = Pick<Inventory, "endpoints" | "pods">;
+type EndpointInventory = Pick<Inventory, "endpoints" | "pods">;
 
-/** What is behind a Service. */
-export interface Backing {
+export interface Backends {
   /** Pods that get new connections. */
   readonly ready: ReadonlySet<PodFacts>;
-  /** Pods that get none. */
-  readonly waiting: ReadonlySet<PodFacts>;
-  /** Some of its ready addresses are nobody's pod. */
-  readonly written: boolean;
+  readonly unready: ReadonlySet<PodFacts>;
+  /** At least one ready address does not belong to a pod. */
+  readonly external: boolean;
 }
 
-/** By `namespace/name` of the Service; those without an endpoint are left out. */
-export function backings({ endpoints = [], pods }: Read): ReadonlyMap<string, Backing> {
+/** Keyed by the Service's `namespace/name`. Omits Services without endpoints. */
+export function backendsByService({
+  endpoints = [],
+  pods,
+}: EndpointInventory): ReadonlyMap<string, Backends> {
   const byName = new Map(pods.map((pod) => [`${pod.namespace}/${pod.name}`, pod]));
-  const found = new Map<string, { ready: Set<PodFacts>; waiting: Set<PodFacts>; written: boolean }>();
+  const found = new Map<string, { ready: Set<PodFacts>; unready: Set<PodFacts>; external: boolean }>();
   for (const { namespace, service, pod: name, ready } of endpoints) {
     const key = `${namespace}/${service}`;
-    const backing = found.get(key) ?? { ready: new Set(), waiting: new Set(), written: false };
-    found.set(key, backing);
+    const backends = found.get(key) ?? { ready: new Set(), unready: new Set(), external: false };
+    found.set(key, backends);
     const pod = name === null ? undefined : byName.get(`${namespace}/${name}`);
-    // With two families of addresses a pod is there twice.
-    if (pod !== undefined) backing[ready ? "ready" : "waiting"].add(pod);
-    else if (name === null && ready) backing.written = true;
+    // A dual-stack pod is listed twice.
+    if (pod !== undefined) backends[ready ? "ready" : "unready"].add(pod);
+    else if (name === null && ready) backends.external = true;
   }
   return found;
 }
 
 /** Pods of the Service that get new connections. */
 export function servingPods(
-  { endpoints = [], pods }: Read,
+  { endpoints = [], pods }: EndpointInventory,
   { namespace, name }: Pick<ServiceFacts, "namespace" | "name">,
 ): readonly PodFacts[] {
-  const own = backings({
+  const own = backendsByService({
     pods: pods.filter((pod) => pod.namespace === namespace),
     endpoints: endpoints.filter((one) => one.namespace === namespace && one.service === name),
   });

@@ -23,35 +23,35 @@ const REGION_KEYS: ReadonlySet<string> = new Set([
   "failure-domain.beta.kubernetes.io/region",
 ]);
 
-/** By its other names as well; and what every node has, and a file that somebody has shortened may not. */
+/** Reads a label under any of its names. Assumes the labels that every node has, which a trimmed file may lack. */
 export function labelOf({ name, labels }: Place, key: string): string | undefined {
-  const own = labels[key];
-  if (own !== undefined) return own;
+  const actual = labels[key];
+  if (actual !== undefined) return actual;
   const zone = labels[ZONE_LABEL];
   if (isZoneKey(key)) return zone;
-  // The zone's name begins with it: `eu-central-1a`, `europe-west1-b`.
+  // A zone's name starts with its region: `eu-central-1a`, `europe-west1-b`.
   if (REGION_KEYS.has(key)) return labels["topology.kubernetes.io/region"] ?? zone?.replace(/-?[a-z]$/, "");
   if (key === "kubernetes.io/hostname") return name;
   return key === "kubernetes.io/os" ? "linux" : undefined;
 }
 
-/** One of the terms holds. No terms at all (`[]`) and a term without requirements hold nowhere; null: everywhere. */
-export const matchesTerms = (terms: readonly NodeTerm[] | null, place: Place): boolean =>
-  terms === null || terms.some((term) => matchesTerm(term, place));
+/** Whether any term matches. Null matches every node; an empty list or an empty term matches none. */
+export const matchesTerms = (terms: readonly NodeTerm[] | null, node: Place): boolean =>
+  terms === null || terms.some((term) => matchesTerm(term, node));
 
-function matchesTerm({ expressions, fields }: NodeTerm, place: Place): boolean {
+function matchesTerm({ expressions, fields }: NodeTerm, node: Place): boolean {
   if (expressions.length === 0 && fields.length === 0) return false;
   return (
-    expressions.every((one) => holds(one, labelOf(place, one.key))) &&
-    fields.every((one) => holds(one, one.key === "metadata.name" ? place.name : undefined))
+    expressions.every((one) => matchesRequirement(one, labelOf(node, one.key))) &&
+    fields.every((one) => matchesRequirement(one, one.key === "metadata.name" ? node.name : undefined))
   );
 }
 
-export const matchesNodeSelector = (selector: Readonly<Record<string, string>>, place: Place): boolean =>
-  Object.entries(selector).every(([key, value]) => labelOf(place, key) === value);
+export const matchesNodeSelector = (selector: Readonly<Record<string, string>>, node: Place): boolean =>
+  Object.entries(selector).every(([key, value]) => labelOf(node, key) === value);
 
-/** @param value of the node's label; undefined: it has none */
-export function holds({ operator, values }: NodeRequirement, value: string | undefined): boolean {
+/** @param value the node's label; undefined if it has none */
+function matchesRequirement({ operator, values }: NodeRequirement, value: string | undefined): boolean {
   switch (operator) {
     case "In":
       return value !== undefined && values.includes(value);
@@ -64,16 +64,16 @@ export function holds({ operator, values }: NodeRequirement, value: string | und
     case "Gt":
     case "Lt": {
       const [limit] = values.map(wholeNumber);
-      const own = value === undefined ? null : wholeNumber(value);
-      if (own === null || limit === undefined || limit === null) return false;
-      return operator === "Gt" ? own > limit : own < limit;
+      const actual = value === undefined ? null : wholeNumber(value);
+      if (actual === null || limit === undefined || limit === null) return false;
+      return operator === "Gt" ? actual > limit : actual < limit;
     }
   }
 }
 
 const wholeNumber = (text: string): number | null => (/^[+-]?\d+$/.test(text) ? Number(text) : null);
 
-/** For people: `zone in [eu-central-1c]`. */
+/** Formats terms for a message: `zone In [eu-central-1c]`. */
 export const termsText = (terms: readonly NodeTerm[]): string =>
   terms
     .map(({ expressions, fields }) =>

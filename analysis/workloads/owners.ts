@@ -1,4 +1,4 @@
-/** Who owns a pod for good: the workload that would make its replacement. */
+/** Finds a pod's top-level owner: the workload that would replace it. */
 
 import type { PodFacts, WorkloadFacts } from "../inventory.ts";
 
@@ -6,9 +6,9 @@ export interface TopOwner {
   readonly kind: string;
   readonly namespace: string;
   readonly name: string;
-  /** Desired pods; null where the kind has no such number or the workload was not read. */
+  /** Desired pods; null if the kind has no such number or the workload was not read. */
   readonly replicas: number | null;
-  /** Its template names this node. */
+  /** `nodeName` in the pod template. */
   readonly nodeName?: string;
   /** False when the inventory has no such workload. */
   readonly known: boolean;
@@ -36,8 +36,8 @@ export class Owners {
     if (found === undefined) {
       return { kind: controller.kind, namespace, name: controller.name, replicas: null, known: false };
     }
-    const above = found.controller;
-    const top = above === null ? undefined : this.#find(namespace, above.kind, above.name, above.uid);
+    const parent = found.controller;
+    const top = parent === null ? undefined : this.#find(namespace, parent.kind, parent.name, parent.uid);
     const { kind, name, replicas, nodeName } = top ?? found;
     return { kind, namespace, name, replicas, known: true, ...(nodeName === undefined ? {} : { nodeName }) };
   }
@@ -54,6 +54,6 @@ export class Owners {
 const keyOf = ({ namespace, kind, name }: { namespace: string; kind: string; name: string }): string =>
   `${namespace}/${kind}/${name}`;
 
-/** `Deployment web`; `pod debug` for one that nobody owns. */
+/** `Deployment web`; `pod debug` for a pod without an owner. */
 export const ownerText = (owner: TopOwner | null, pod: PodFacts): string =>
   owner === null ? `pod ${pod.name}` : `${owner.kind} ${owner.name}`;

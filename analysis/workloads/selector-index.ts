@@ -1,4 +1,4 @@
-/** Which selectors select an object, without trying every selector on every object. */
+/** Finds the selectors that match an object, without trying every selector on every object. */
 import type { LabelSelector } from "../inventory.ts";
 import { matchesSelector, requiredPairs } from "./selectors.ts";
 
@@ -7,14 +7,14 @@ interface Entry<Item> {
   readonly item: Item;
 }
 
-/** Stands for every namespace; none can have this name. */
+/** The key for all namespaces. It is not a valid namespace name. */
 const ANY = "*";
 
 export class SelectorIndex<Item> {
   readonly #byPair = new Map<string, Entry<Item>[]>();
   readonly #anyLabels = new Map<string, Entry<Item>[]>();
 
-  /** @param namespace null: of all */
+  /** @param namespace null for all namespaces */
   add(namespace: string | null, selector: LabelSelector | null, item: Item): void {
     if (selector === null) return;
     const entry = { selector, item };
@@ -25,11 +25,11 @@ export class SelectorIndex<Item> {
 
   matching(namespace: string, labels: Readonly<Record<string, string>>): Item[] {
     const found = new Set<Entry<Item>>();
-    for (const where of [namespace, ANY]) {
-      for (const entry of this.#anyLabels.get(where) ?? []) found.add(entry);
+    for (const scope of [namespace, ANY]) {
+      for (const entry of this.#anyLabels.get(scope) ?? []) found.add(entry);
       if (this.#byPair.size === 0) continue;
       for (const pair of Object.entries(labels)) {
-        for (const entry of this.#byPair.get(pairKey(where, pair)) ?? []) found.add(entry);
+        for (const entry of this.#byPair.get(pairKey(scope, pair)) ?? []) found.add(entry);
       }
     }
     return [...found].filter(({ selector }) => matchesSelector(selector, labels)).map(({ item }) => item);

@@ -28,7 +28,7 @@ export function matchesRequirement({ key, operator, values }: SelectorRequiremen
   }
 }
 
-/** The label pairs of which an object must have one to be selected; null when other objects can be selected too. */
+/** Every selected object has at least one of these label pairs. Null if the selector requires no pair. */
 export function requiredPairs(selector: LabelSelector): readonly (readonly [string, string])[] | null {
   const first = Object.entries(selector.matchLabels)[0];
   if (first !== undefined) return [first];

@@ -1,58 +1,42 @@
 /**
- * V9, V10: drains the workers of one VPC through the eviction API and, while others are still being drained, ends the
- * instance behind each that is empty. Nodes that join meanwhile are drained as well.
+ * Drains the workers of one VPC through the eviction API. Each instance is terminated as soon as its node is empty,
+ * while other nodes are still draining. Nodes that join in the meantime are drained too.
  */
-import { z } from "zod";
-import { Apart, placeText } from "../../analysis/conditions/vpc/selection.ts";
-import { AwsAccess } from "../../cluster/aws/access.ts";
+import { placeText } from "../../analysis/conditions/vpc/selection.ts";
+import { defineRule } from "../../analysis/finding.ts";
 import type { AwsSide } from "../../cluster/aws/side.ts";
 import { withAws } from "../runtime/aws.ts";
 import { defineCommand, Refusal, type Context, type Outcome } from "../runtime/context.ts";
-import { DrainSpec } from "../drain/index.ts";
 import { Journal } from "../runtime/journal.ts";
-import { FreshSnapshot, FreshSpec } from "../etcd/fresh-snapshot.ts";
+import { FreshSnapshot } from "../etcd/fresh-snapshot.ts";
 import { patiently } from "../../cluster/patience.ts";
-import { demandPossible, quieten } from "./preflight.ts";
+import { assertDrainPossible, suspendProcesses } from "./preflight.ts";
 import type { EndingEntry, Subject } from "./termination-steps.ts";
 import { ENDING_TIMING, type EndingTiming } from "./terminations.ts";
-import { lookAround } from "./view.ts";
+import { readWorkers } from "./view.ts";
 import { drainPass, type Pass } from "./pass.ts";
+import { DrainWorkersSpec } from "./spec.ts";
 
-const Spec = DrainSpec.omit({ nodes: true })
-  .extend({
-    aws: AwsAccess,
-    /** VPCs by their tag `Name`: whose workers are drained, and on whose their pods have to find room. */
-    vpc: z.string(),
-    to: z.string(),
-    /** Only nodes that carry all of these. */
-    labels: z.record(z.string(), z.string()),
-    /** Where both are one VPC: by the Auto Scaling groups that have started them. */
-    apart: Apart.optional(),
-    /** Auto Scaling groups. An instance of any other is drained and let go of, but not ended. */
-    groups: z.array(z.string()),
-    /** What these groups must not do by themselves meanwhile (Auto Scaling API, SuspendProcesses). */
-    quiet: z.array(z.string()),
-    /** False: nodes are emptied, detached and deregistered, and somebody else ends them. */
-    endInstances: z.boolean(),
-    /** False: refused where there is anything to evict. Only what is empty by itself is let go of. */
-    evict: z.boolean().default(true),
-    fresh: FreshSpec.optional(),
-  })
-  .refine(({ endInstances, fresh }) => !endInstances || fresh !== undefined, {
-    error: "given where instances are ended: that cannot be undone",
-    path: ["fresh"],
-  });
-export type DrainWorkersSpec = z.output<typeof Spec>;
+const WORKERS_JOIN = defineRule({
+  code: "WORKERS-JOIN",
+  severity: "refuse",
+  rule: "no new workers may join the VPC or the Auto Scaling groups that are being drained",
+  repair:
+    "find out what launches them, such as a cluster autoscaler (aws autoscaling describe-scaling-activities), then run `pulumi up` again",
+});
 
-/** Nodes join while others are drained; more rounds than this, and something starts them all the time. */
-const ROUNDS = 5;
+/** Nodes can join during a drain. Needing more rounds than this means that something keeps launching them. */
+const MAX_ROUNDS = 5;
 
-/** A snapshot that was looked at is good for so long: to read gigabytes again for each instance would set the pace. */
+/** How long a verified snapshot is trusted. Rereading gigabytes for each instance would be the bottleneck. */
 const FRESH_MS = 60_000;
 
 export const drainWorkers = defineCommand({
-  spec: Spec,
-  mutates: true,
+  name: "drain-workers",
+  effect: "changes",
+  irreversibleIf: "endInstances",
+  drains: "workers",
+  spec: DrainWorkersSpec,
   endsNodes: true,
   run: (context, spec) => withAws(context, spec.aws, (aws) => drainAll(context, spec, aws)),
 });
@@ -64,75 +48,80 @@ export async function drainAll(
   timing: EndingTiming = ENDING_TIMING,
 ): Promise<Outcome> {
   const fresh = spec.fresh === undefined ? null : new FreshSnapshot(context, spec.fresh);
-  let demandedAt = Number.NEGATIVE_INFINITY;
-  const demandFresh = async (): Promise<void> => {
+  let verifiedAt = Number.NEGATIVE_INFINITY;
+  const assertSafe = async (): Promise<void> => {
     const now = context.now().getTime();
-    if (fresh === null || now - demandedAt < FRESH_MS) return;
+    if (fresh === null || now - verifiedAt < FRESH_MS) return;
     await fresh.demand();
-    demandedAt = now;
+    verifiedAt = now;
   };
   const deadline = context.now().getTime() + spec.timeoutSeconds * 1_000;
   const file = await context.path("evidence", context.document.stage, `endings-${spec.since}.jsonl`);
   const journal = await Journal.open<EndingEntry>(file);
   const passes: Pass[] = [];
-  const had = new Set<string>();
+  const handled = new Set<string>();
   for (let round = 1; ; round += 1) {
-    const field = await patiently(context, () => lookAround(context, spec, aws, journal), timing.lookMs);
-    const subjects = field.subjects.filter(({ instance }) => !had.has(instance));
+    const view = await patiently(context, () => readWorkers(context, spec, aws, journal), timing.lookMs);
+    const subjects = view.subjects.filter(({ instance }) => !handled.has(instance));
     if (round === 1) {
-      tellGone(context, field.inventory.nodes);
-      demandPossible(spec, field);
-      await patiently(context, demandFresh, timing.lookMs);
-      await patiently(context, () => quieten(context, spec, aws, field.groups), timing.lookMs);
+      reportGone(context, view.inventory.nodes);
+      assertDrainPossible(spec, view);
+      await patiently(context, assertSafe, timing.lookMs);
+      await patiently(context, () => suspendProcesses(context, spec, aws, view.groups), timing.lookMs);
     } else if (subjects.length > 0) context.progress(`joined meanwhile: ${namesOf(subjects)}`);
     if (subjects.length === 0) break;
-    if (round > ROUNDS) throw new Refusal("workers keep joining", [joinsFinding(spec, subjects)]);
-    const args = { spec, aws, journal, timing, deadline, demandFresh, field, subjects };
-    const pass = await drainPass(context, args);
+    if (round > MAX_ROUNDS)
+      throw new Refusal("workers keep joining", [
+        WORKERS_JOIN(
+          selectionText(spec),
+          `${namesOf(subjects)} joined after ${MAX_ROUNDS} rounds of draining`,
+        ),
+      ]);
+    const pass = await drainPass(context, {
+      spec,
+      aws,
+      journal,
+      timing,
+      deadline,
+      demandFresh: assertSafe,
+      field: view,
+      subjects,
+    });
     passes.push(pass);
-    // Not all of `subjects`: an instance that has become a Node meanwhile is left for the next round.
-    for (const { subject } of pass.endings) had.add(subject.instance);
+    // This may be fewer than `subjects`: an instance that became a Node during the pass is left for the next round.
+    for (const { subject } of pass.terminations) handled.add(subject.instance);
   }
   return outcomeOf(spec, passes, file);
 }
 
-/** Reviewed, and not there any more: a spot instance may have been taken back, or an earlier run has ended it. */
-function tellGone({ document, progress }: Context, nodes: readonly { readonly name: string }[]): void {
-  const there = new Set(nodes.map(({ name }) => name));
-  const gone = Object.keys(document.bound.nodes).filter((name) => !there.has(name));
+/** Reports reviewed nodes that no longer exist. AWS may have reclaimed a spot instance, or an earlier run terminated it. */
+function reportGone({ document, progress }: Context, nodes: readonly { readonly name: string }[]): void {
+  const existing = new Set(nodes.map(({ name }) => name));
+  const gone = Object.keys(document.bound.nodes).filter((name) => !existing.has(name));
   if (gone.length > 0) progress(`gone since the review: ${gone.join(", ")}`);
 }
 
 const namesOf = (subjects: readonly Subject[]): string =>
   subjects.map(({ node, instance }) => node ?? instance).join(", ");
 
-const joinsFinding = ({ vpc, apart }: DrainWorkersSpec, subjects: readonly Subject[]) =>
-  ({
-    code: "WORKERS-JOIN",
-    severity: "refuse",
-    subject: placeText({ vpc, groups: apart?.from }),
-    message: `${namesOf(subjects)} joined after ${ROUNDS} rounds of draining`,
-    rule: "a place that is drained gets no new workers",
-    repair:
-      "see who starts them (aws autoscaling describe-scaling-activities), such as a cluster autoscaler; then `pulumi up` again",
-  }) as const;
+const selectionText = ({ vpc, apart }: DrainWorkersSpec): string => placeText({ vpc, groups: apart?.from });
 
 function outcomeOf(spec: DrainWorkersSpec, passes: readonly Pass[], file: string): Outcome {
-  const workers = passes.flatMap(({ endings }) => endings);
+  const workers = passes.flatMap(({ terminations }) => terminations);
   const [first] = passes;
-  const place = placeText({ vpc: spec.vpc, groups: spec.apart?.from });
+  const selection = selectionText(spec);
   if (first === undefined)
-    return { summary: `${place} has no worker to drain`, seen: { vpc: spec.vpc, workers } };
+    return { summary: `${selection} has no worker to drain`, seen: { vpc: spec.vpc, workers } };
   const seconds = passes.reduce((sum, { report }) => sum + report.seconds, 0);
   const evicted = passes.at(-1)?.report.evicted ?? 0;
-  const ended = workers.filter((one) => one.is("removed")).length;
-  const left = workers.filter((one) => !one.is("removed")).map(({ name }) => name);
+  const terminated = workers.filter((one) => one.reached("removed")).length;
+  const left = workers.filter((one) => !one.reached("removed")).map(({ name }) => name);
   return {
     summary:
-      `${workers.length} workers in ${place} drained: ${evicted} evictions, ${ended} instances ended in ` +
-      `${seconds.toFixed(1)} s (forecast of the drain ${first.report.forecastSeconds.toFixed(1)} s)` +
+      `${workers.length} workers in ${selection} drained: ${evicted} evictions, ${terminated} instances terminated in ` +
+      `${seconds.toFixed(1)} s (drain forecast ${first.report.forecastSeconds.toFixed(1)} s)` +
       (spec.endInstances && left.length > 0
-        ? `; of no group in the config, so to be ended by hand: ${left.join(", ")}`
+        ? `; not in a configured Auto Scaling group, so terminate by hand: ${left.join(", ")}`
         : ""),
     seen: {
       vpc: spec.vpc,

@@ -1,16 +1,16 @@
-/** One drain of many nodes, and beside it the ends of their instances. */
+/** Drains a set of nodes and terminates their instances concurrently. */
 import { drainOrder } from "../../analysis/drain/order.ts";
 import type { AwsSide } from "../../cluster/aws/side.ts";
 import type { Context } from "../runtime/context.ts";
-import type { DrainHooks } from "../drain/engine.ts";
+import type { DrainHooks } from "../drain/settings.ts";
 import type { DrainState } from "../drain/progress.ts";
 import { drainNodes, type DrainReport } from "../drain/index.ts";
 import type { Journal } from "../runtime/journal.ts";
 import type { DrainView } from "../drain/view.ts";
-import type { Ending, EndingEntry, Step, Subject } from "./termination-steps.ts";
-import { Endings, type EndingTiming } from "./terminations.ts";
+import type { Termination, EndingEntry, Step, Subject } from "./termination-steps.ts";
+import { Terminations, type EndingTiming } from "./terminations.ts";
 import type { Field } from "./view.ts";
-import type { DrainWorkersSpec } from "./index.ts";
+import type { DrainWorkersSpec } from "./spec.ts";
 
 export interface PassArgs {
   readonly spec: DrainWorkersSpec;
@@ -19,6 +19,7 @@ export interface PassArgs {
   readonly timing: EndingTiming;
   /** Milliseconds since the epoch. */
   readonly deadline: number;
+  /** The last check before instances are terminated. Throws Refusal. */
   readonly demandFresh: () => Promise<void>;
   readonly field: Field;
   readonly subjects: readonly Subject[];
@@ -26,57 +27,59 @@ export interface PassArgs {
 
 export interface Pass {
   readonly report: DrainReport;
-  readonly endings: readonly Ending[];
+  readonly terminations: readonly Termination[];
 }
 
 export async function drainPass(context: Context, args: PassArgs): Promise<Pass> {
-  const { spec, field, deadline, subjects } = args;
-  const known = new Set(field.inventory.nodes.map(({ uid }) => uid));
-  const standing = subjects.filter(({ nodeUid }) => nodeUid !== null && known.has(nodeUid));
+  const { spec, deadline, subjects } = args;
+  const { inventory } = args.field;
+  const known = new Set(inventory.nodes.map(({ uid }) => uid));
+  const withNode = subjects.filter(({ nodeUid }) => nodeUid !== null && known.has(nodeUid));
   const nodes = drainOrder(
-    field.inventory,
-    standing.flatMap(({ node }) => node ?? []),
+    inventory,
+    withNode.flatMap(({ node }) => node ?? []),
     { ...spec, acknowledged: spec.acknowledge },
   );
-  let endings: Endings | undefined;
-  let ending: Promise<void> | undefined;
-  const attend = (view: DrainView): DrainHooks => {
-    const made = endingsOf(context, args, view);
-    endings = made;
-    for (const subject of subjects.filter((one) => !standing.includes(one)))
-      made.add(subject, lastStep(spec, subject));
-    ending = made.run();
-    return hooksOf(context, spec, made, standing);
+  let terminations: Terminations | undefined;
+  let running: Promise<void> | undefined;
+  const hooks = (view: DrainView): DrainHooks => {
+    const started = terminationsOf(context, args, view);
+    terminations = started;
+    for (const subject of subjects.filter((one) => !withNode.includes(one)))
+      started.add(subject, lastStep(spec, subject));
+    running = started.run();
+    return hooksOf(context, spec, started, withNode);
   };
   try {
     const timeoutSeconds = Math.max(1, (deadline - context.now().getTime()) / 1_000);
     const report = await drainNodes(
       context,
       { ...spec, nodes: [...nodes], timeoutSeconds },
-      { inventory: field.inventory, journal: "workers", attend },
+      { inventory, journal: "workers", hooks },
     );
-    return { report, endings: endings?.all ?? [] };
+    return { report, terminations: terminations?.all ?? [] };
   } finally {
-    // Between two steps; what has been begun with AWS is noted.
-    endings?.stop();
-    await ending;
+    // Stops between steps, so that every request sent to AWS is in the journal.
+    terminations?.stop();
+    await running;
   }
 }
 
 const lastStep = ({ endInstances, groups }: DrainWorkersSpec, { group }: Subject): Step =>
   endInstances && groups.includes(group) ? "removed" : "untargeted";
 
-const endingsOf = (context: Context, args: PassArgs, view: DrainView): Endings =>
-  new Endings({
+const terminationsOf = (context: Context, args: PassArgs, view: DrainView): Terminations =>
+  new Terminations({
     ...args,
     context,
     vpcId: args.field.vpcId,
     isEmpty: (node) => {
-      const { evict, ending, refuse } = view.bucketsOf(node, args.spec.acknowledge);
-      return evict.length + ending.length + refuse.length === 0;
+      const { evict, terminating, refuse } = view.bucketsOf(node, args.spec.acknowledge);
+      return evict.length + terminating.length + refuse.length === 0;
     },
     isEmptyNow: (node) => view.isEmptyNow(node, args.spec.acknowledge),
-    told: () => {
+    assertSafe: args.demandFresh,
+    onRound: () => {
       view.wake();
     },
   });
@@ -84,47 +87,48 @@ const endingsOf = (context: Context, args: PassArgs, view: DrainView): Endings =
 function hooksOf(
   context: Context,
   spec: DrainWorkersSpec,
-  endings: Endings,
+  terminations: Terminations,
   subjects: readonly Subject[],
 ): DrainHooks {
   const byNode = new Map(subjects.map((subject) => [subject.node, subject]));
-  let toldAt = 0;
-  let told = "";
+  let reportedAt = 0;
+  let lastLine = "";
   return {
     cordonFirst: true,
-    drained: (node) => {
+    onDrained: (node) => {
       const subject = byNode.get(node);
-      if (subject !== undefined) endings.add(subject, lastStep(spec, subject));
+      if (subject !== undefined) terminations.add(subject, lastStep(spec, subject));
     },
-    looked: (state) => {
-      if (endings.failure !== undefined) throw endings.failure.error;
+    onTick: (state) => {
+      if (terminations.failure !== undefined) throw terminations.failure.error;
       const now = context.now().getTime();
-      if (now - toldAt < TELL_MS) return;
-      toldAt = now;
-      const line = progressLine(state(), endings.all);
-      if (line !== told) context.progress(line);
-      told = line;
+      if (now - reportedAt < PROGRESS_MS) return;
+      reportedAt = now;
+      const line = progressLine(state(), terminations.all);
+      if (line !== lastLine) context.progress(line);
+      lastLine = line;
     },
-    over: () => endings.done,
+    isDone: () => terminations.done,
   };
 }
 
-/** Between two lines of progress. */
-const TELL_MS = 5_000;
-/** Budgets named in one line. */
-const BUDGETS_TOLD = 3;
+/** Minimum time between progress lines. */
+const PROGRESS_MS = 5_000;
+const BUDGETS_LISTED = 3;
 
-function progressLine(state: DrainState, endings: readonly Ending[]): string {
+function progressLine(state: DrainState, terminations: readonly Termination[]): string {
   const waiting = state.waiting
-    .slice(0, BUDGETS_TOLD)
+    .slice(0, BUDGETS_LISTED)
     .map(({ budget, pods }) => `${budget} (${pods} pods)`)
     .join(", ");
-  const held = endings.filter(({ done, waits }) => !done && waits !== "");
-  const [longest] = held.toSorted((a, b) => a.waitsSince.getTime() - b.waitsSince.getTime());
+  const blocked = terminations.filter(({ done, waitReason }) => !done && waitReason !== "");
+  const [longest] = blocked.toSorted((a, b) => a.waitingSince.getTime() - b.waitingSince.getTime());
   return [
-    `${state.nodesDone} of ${state.nodes} nodes empty, ${endings.filter(({ done }) => done).length} instances done`,
-    `pods: ${state.podsGone} gone, ${state.podsEnding} ending, ${state.podsLeft - state.podsEnding} waiting`,
+    `${state.nodesDone} of ${state.nodes} nodes empty, ${terminations.filter(({ done }) => done).length} instances done`,
+    `pods: ${state.podsGone} gone, ${state.podsTerminating} terminating, ${state.podsLeft - state.podsTerminating} waiting`,
     ...(waiting === "" ? [] : [`budgets that allow no eviction now: ${waiting}`]),
-    ...(longest === undefined ? [] : [`${held.length} instances wait, ${longest.name}: ${longest.waits}`]),
+    ...(longest === undefined
+      ? []
+      : [`${blocked.length} instances waiting, ${longest.name}: ${longest.waitReason}`]),
   ].join("; ");
 }

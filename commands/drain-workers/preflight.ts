@@ -1,28 +1,42 @@
-/** What comes before the first node is cordoned: what speaks against the drain, and groups that would work against it. */
+/**
+ * Runs before the first cordon: checks that the drain can finish, and suspends Auto Scaling processes that would
+ * interfere.
+ */
 import type { GroupFacts } from "../../analysis/aws.ts";
 import { judge } from "../../analysis/conditions/index.ts";
-import type { Finding } from "../../analysis/finding.ts";
+import { defineRule, type Finding } from "../../analysis/finding.ts";
+import { counted } from "../../analysis/support/text.ts";
 import type { AwsSide } from "../../cluster/aws/side.ts";
 import { sideBySide } from "../../cluster/side-by-side.ts";
 import { Refusal, type Context } from "../runtime/context.ts";
 import type { Subject } from "./termination-steps.ts";
 import type { Field } from "./view.ts";
-import type { DrainWorkersSpec } from "./index.ts";
+import type { DrainWorkersSpec } from "./spec.ts";
 
-/** Auto Scaling's limit on calls is one for the whole account. */
+const GROUP_MINIMUM = defineRule({
+  code: "GROUP-MINIMUM",
+  severity: "refuse",
+  rule: "terminating an instance lowers its Auto Scaling group's desired capacity, which cannot fall below the minimum size",
+  repair: "set the group's minimum size to 0",
+});
+
+/** Auto Scaling's rate limit is shared by the whole account. */
 const CALLS_AT_ONCE = 5;
 
-/** Throws Refusal with all that would stop the drain, or the end of an instance, half-way. */
-export function demandPossible(spec: DrainWorkersSpec, { inventory, aws, groups, subjects }: Field): void {
+/** Throws Refusal with every problem that would stop the drain or a termination halfway. */
+export function assertDrainPossible(
+  spec: DrainWorkersSpec,
+  { inventory, aws, groups, subjects }: Field,
+): void {
   const { vpc: from, to, labels, acknowledge, apart } = spec;
-  const room = judge(
+  const capacity = judge(
     { inventory, aws },
     {
       condition: "capacity-fits",
       with: { from, to, labels, acknowledge, apart, clusterTag: spec.aws.clusterTag },
     },
   ).filter(({ severity }) => severity !== "warn");
-  const left = spec.evict
+  const notEmpty = spec.evict
     ? []
     : judge(
         { inventory, aws },
@@ -32,32 +46,33 @@ export function demandPossible(spec: DrainWorkersSpec, { inventory, aws, groups,
         },
       );
   const sizes = spec.endInstances ? groups.flatMap((group) => sizeFindings(group, subjects)) : [];
-  const found = [...left, ...room, ...sizes];
-  if (found.length > 0) throw new Refusal("the drain was not begun: no node was cordoned", found);
+  const found = [...notEmpty, ...capacity, ...sizes];
+  if (found.length > 0) throw new Refusal("the drain did not start: no node was cordoned", found);
 }
 
-/** AWS ends no instance of a group that would have fewer than its minimum then, and says so only when it is asked to. */
+/** AWS refuses a termination that would take a group below its minimum, but reports that only when it is requested. */
 export function sizeFindings(
   { name, min, desired, instances }: GroupFacts,
   subjects: readonly Subject[],
 ): Finding[] {
-  const meant = new Set(subjects.map(({ instance }) => instance));
-  const ends = instances.filter(({ id, lifecycle }) => meant.has(id) && !lifecycle.startsWith("Terminat"));
-  if (ends.length === 0 || desired - ends.length >= min) return [];
+  const selected = new Set(subjects.map(({ instance }) => instance));
+  const toTerminate = instances.filter(
+    ({ id, lifecycle }) => selected.has(id) && !lifecycle.startsWith("Terminat"),
+  );
+  if (toTerminate.length === 0 || desired - toTerminate.length >= min) return [];
   return [
-    {
-      code: "GROUP-MINIMUM",
-      severity: "refuse",
-      subject: `Auto Scaling group ${name}`,
-      message: `wants ${desired} instances and at least ${min}: ${ends.length} of them cannot be ended`,
-      rule: "ending an instance takes one off the desired size, which is never below the minimum",
-      repair: `pulumi up sets the minimum to 0; else aws autoscaling update-auto-scaling-group --auto-scaling-group-name '${name}' --min-size 0`,
-    },
+    GROUP_MINIMUM(
+      `Auto Scaling group ${name}`,
+      `has desired capacity ${desired} and minimum size ${min}, so it cannot terminate ${counted(toTerminate.length, "instance")}`,
+      {
+        repair: `pulumi up sets the minimum to 0; otherwise run aws autoscaling update-auto-scaling-group --auto-scaling-group-name '${name}' --min-size 0`,
+      },
+    ),
   ];
 }
 
-/** A group that rebalances or scales by itself ends instances that are not drained, and starts others. */
-export async function quieten(
+/** A group that rebalances or scales automatically would terminate undrained instances and launch new ones. */
+export async function suspendProcesses(
   context: Context,
   { quiet }: DrainWorkersSpec,
   aws: AwsSide,

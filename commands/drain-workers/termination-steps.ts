@@ -1,10 +1,14 @@
-/** The end of one instance, step by step, each noted before the next is taken. */
+/** The steps of terminating one instance. Each is journaled before the next starts. */
 import type { Journal } from "../runtime/journal.ts";
 
 /**
- * In this order, and no other: the node is empty; no VolumeAttachment names it (else its volumes stay locked for minutes);
- * it is deregistered from its target groups, and no target of any more (else connections are cut); then its group is
- * asked to end it; it is gone; its Node is gone.
+ * The order is fixed:
+ * - `emptied`: the node has no pod left to evict.
+ * - `detached`: no VolumeAttachment names the node. Otherwise its volumes would stay locked for minutes.
+ * - `deregistered`, `untargeted`: deregistration from its target groups started, then finished. Otherwise connections
+ * would be cut.
+ * - `terminating`: its Auto Scaling group is asked to terminate the instance.
+ * - `ended`, `removed`: the instance is gone, then its Node.
  */
 export const STEPS = [
   "emptied",
@@ -18,75 +22,70 @@ export const STEPS = [
 export type Step = (typeof STEPS)[number];
 
 /** A line of the journal. */
-export interface EndingEntry {
+export interface EndingEntry extends Subject {
   readonly at: string;
   readonly step: Step;
-  /** Null: an instance that never became a Node. */
-  readonly node: string | null;
-  readonly nodeUid: string | null;
-  readonly instance: string;
-  readonly group: string;
-  /** What was seen, where there is something to tell. */
   readonly detail: string | null;
 }
 
 export interface Subject {
+  /** Null if the instance never became a Node. */
   readonly node: string | null;
   readonly nodeUid: string | null;
   readonly instance: string;
   readonly group: string;
 }
 
-export class Ending {
+export class Termination {
   readonly subject: Subject;
-  /** `untargeted` for an instance that is only let go of: somebody else ends it. */
+  /** The final step. It is `untargeted` if something else terminates the instance. */
   readonly last: Step;
   readonly #journal: Journal<EndingEntry>;
   readonly #now: () => Date;
   readonly #steps = new Map<Step, string>();
-  /** Its group has taken the order to end it. Given twice, it takes two off the desired size (kubernetes/autoscaler#5411). */
-  ordered = false;
-  /** When an order was sent that AWS may have taken although no answer came; milliseconds since the epoch. */
+  /** The group accepted the request. A second one would lower the desired capacity again (kubernetes/autoscaler#5411). */
+  requested = false;
+  /** When a request was sent that got no answer but that AWS may have accepted; milliseconds since the epoch. */
   unansweredAt = Number.NEGATIVE_INFINITY;
-  /** What it waits for, for people. */
-  waits = "";
-  waitsSince: Date;
-  /** Noted once more only after what it stands for was undone. */
-  #at = -1;
+  /** Shown to the user. Empty if the termination is not waiting. */
+  waitReason = "";
+  waitingSince: Date;
+  /** Index of the last step that this run has confirmed. */
+  #confirmed = -1;
 
   constructor(subject: Subject, last: Step, journal: Journal<EndingEntry>, now: () => Date) {
     this.subject = subject;
     this.last = last;
     this.#journal = journal;
     this.#now = now;
-    this.waitsSince = now();
+    this.waitingSince = now();
     for (const entry of journal.entries) {
       if (entry.instance === subject.instance) this.#steps.set(entry.step, entry.at);
     }
-    const earlierOrder = this.#steps.get("terminating");
-    if (earlierOrder !== undefined) this.unansweredAt = Date.parse(earlierOrder);
+    const earlierRequest = this.#steps.get("terminating");
+    if (earlierRequest !== undefined) this.unansweredAt = Date.parse(earlierRequest);
   }
 
   get name(): string {
     return this.subject.node ?? this.subject.instance;
   }
 
-  /** Time of each step, also of those that an earlier run took. */
+  /** The time of each step, including steps of earlier runs. */
   get steps(): Readonly<Record<string, string>> {
     return Object.fromEntries(this.#steps);
   }
 
   get done(): boolean {
-    return this.is(this.last);
+    return this.reached(this.last);
   }
 
-  is(step: Step): boolean {
-    return this.#at >= STEPS.indexOf(step);
+  reached(step: Step): boolean {
+    return this.#confirmed >= STEPS.indexOf(step);
   }
 
-  /** What this run has not seen by itself does not count as reached, but is not noted a second time. */
+  /** Each run confirms every step again, but journals it only once. */
   async reach(step: Step, detail: string | null = null): Promise<void> {
-    this.#at = STEPS.indexOf(step);
+    this.#confirmed = STEPS.indexOf(step);
     this.wait("");
     if (this.#steps.has(step)) return;
     const at = this.#now().toISOString();
@@ -94,14 +93,14 @@ export class Ending {
     await this.#journal.write({ at, step, ...this.subject, detail });
   }
 
-  /** It no longer holds: a pod, an attachment, a registration came back, or the order was not taken. */
-  back(step: Step): void {
-    this.#at = STEPS.indexOf(step) - 1;
+  /** Undoes a step because a pod, attachment or registration came back, or because AWS did not accept the request. */
+  revert(step: Step): void {
+    this.#confirmed = STEPS.indexOf(step) - 1;
   }
 
-  wait(what: string): void {
-    if (what === this.waits) return;
-    this.waits = what;
-    this.waitsSince = this.#now();
+  wait(reason: string): void {
+    if (reason === this.waitReason) return;
+    this.waitReason = reason;
+    this.waitingSince = this.#now();
   }
 }

@@ -1,4 +1,4 @@
-/** What there is to drain and to end at this moment. */
+/** Reads which workers currently need to be drained and terminated. */
 import type { AwsFacts, GroupFacts } from "../../analysis/aws.ts";
 import type { Inventory } from "../../analysis/inventory.ts";
 import { vpcsNamed } from "../../analysis/vpc/select.ts";
@@ -8,19 +8,19 @@ import { selectWorkers } from "../runtime/aws.ts";
 import type { Context } from "../runtime/context.ts";
 import type { Journal } from "../runtime/journal.ts";
 import type { EndingEntry, Subject } from "./termination-steps.ts";
-import type { DrainWorkersSpec } from "./index.ts";
+import type { DrainWorkersSpec } from "./spec.ts";
 
 export interface Field {
   readonly inventory: Inventory;
   readonly aws: AwsFacts;
   readonly vpcId: string;
-  /** Of the config. */
+  /** The Auto Scaling groups that the config names. */
   readonly groups: readonly GroupFacts[];
-  /** The workers; then instances that no Node stands for, and those that an earlier run has not seen the end of. */
+  /** The workers, then instances that an earlier run did not finish, then instances without a Node. */
   readonly subjects: readonly Subject[];
 }
 
-export async function lookAround(
+export async function readWorkers(
   context: Context,
   spec: DrainWorkersSpec,
   aws: AwsSide,
@@ -28,8 +28,8 @@ export async function lookAround(
 ): Promise<Field> {
   const [facts, inventory] = await Promise.all([aws.facts(), readInventory(context.api)]);
   const { vpc, labels, apart } = spec;
-  const question = { vpc, labels, groups: apart?.from, clusterTag: spec.aws.clusterTag };
-  const found = selectWorkers(inventory, facts, question);
+  const selection = { vpc, labels, groups: apart?.from, clusterTag: spec.aws.clusterTag };
+  const found = selectWorkers(inventory, facts, selection);
   const subjects = new Map<string, Subject>();
   const add = (subject: Subject): void => {
     if (!subjects.has(subject.instance)) subjects.set(subject.instance, subject);
@@ -38,7 +38,7 @@ export async function lookAround(
     add({ node: node.name, nodeUid: node.uid, instance: instance.id, group: instance.group ?? "" });
   if (spec.endInstances) {
     for (const subject of unfinished(journal)) add(subject);
-    // Labels are told by Nodes only: with a filter nobody can say whether these are meant.
+    // Only Nodes have labels, so a label filter cannot select an instance without one.
     const nodeless = Object.keys(labels).length === 0 ? found.withoutNode : [];
     for (const { id, group } of nodeless)
       if (group !== null && spec.groups.includes(group))

@@ -1,7 +1,7 @@
 /**
- * Drains nodes through the eviction API, as fast as the budgets allow and no faster: it watches pods and budgets, asks
- * for an eviction when the budgets on that pod allow one, and works on several nodes side by side. It can be stopped at
- * any moment and run again: evictions are journaled, and each is for one pod UID.
+ * Drains nodes through the eviction API, as fast as the PodDisruptionBudgets allow. It watches pods and budgets,
+ * requests an eviction when the pod's budgets allow one, and drains several nodes in parallel. It can be stopped at any
+ * moment and run again, because evictions are journaled and each is bound to a pod UID.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { BudgetFacts, PodFacts } from "../../analysis/inventory.ts";
@@ -11,48 +11,27 @@ import { sideBySide } from "../../cluster/side-by-side.ts";
 import { throwIfStopped } from "../../cluster/interrupt.ts";
 import type { Context } from "../runtime/context.ts";
 import { passes } from "../../cluster/patience.ts";
-import { entryOf, relationOf } from "./entry.ts";
+import { entryOf, referenceOf } from "./entry.ts";
 import type { Entry, Journal } from "../runtime/journal.ts";
 import { stateOf, type DrainState } from "./progress.ts";
-import { EvictionQueue, type Line } from "./queue.ts";
+import { EvictionQueue, type Lane } from "./queue.ts";
+import type { DrainHooks, DrainSettings } from "./settings.ts";
 import { stuckRefusal } from "./stuck.ts";
 import type { DrainView } from "./view.ts";
 
-export interface DrainSettings {
-  readonly nodes: readonly string[];
-  readonly acknowledge: readonly string[];
-  readonly maxNodesAtOnce: number;
-  readonly timeoutSeconds: number;
-}
-
-/** For whoever drains many nodes and goes on with each as soon as it is empty. */
-export interface DrainHooks {
-  /** All nodes are cordoned before the first eviction, not each when its turn comes: so each pod moves once. */
-  readonly cordonFirst: boolean;
-  /** The last pod of a node is gone. Called again when one came after all, and went as well. */
-  readonly drained: (node: string) => void;
-  /** In the place of a line for each pod. What it throws ends the drain. */
-  readonly looked: (state: () => DrainState) => void;
-  /**
-   * Asked when all nodes are empty. While it says no, what comes to them after all is evicted as well; how long that may
-   * go on is its own affair.
-   */
-  readonly over: () => boolean;
-}
-
 /** Eviction requests under way at once. */
 const REQUESTS_AT_ONCE = 16;
-/** Ask again for a pod after this, where no event says when: it is unhealthy, or its budget was not looked at yet. */
+/** Retry delay if no event will signal the right time: the pod is unhealthy, or its budget has no status yet. */
 const RETRY_MS = 2_000;
-/** A budget seemed to allow it and the server said no: its status was older than the server's. Doubled each time. */
+/** First retry delay if the server refused an eviction that a stale budget status allowed. It doubles each time. */
 const RACE_MS = 100;
-/** The watch will say that an accepted pod is ending. Only a watch that is broken for long makes it be asked again. */
+/** An accepted eviction is repeated only if the watch fails to show the pod as terminating for this long. */
 const ACCEPTED_MS = 30_000;
-/** Between two looks at the cluster; up to {@link REQUESTS_AT_ONCE} evictions are asked for at each. */
-const GATHER_MS = 50;
-/** Between two looks at how many pods workloads without a budget are to have, while any waits for substitutes. */
-const SIZES_MS = 15_000;
-/** The loop also looks around without being woken: time limits, pods that end without an event of interest. */
+/** Minimum pause between iterations. Each one sends up to {@link REQUESTS_AT_ONCE} evictions. */
+const BATCH_MS = 50;
+/** How often replica counts are reread while a workload without a budget waits for replacement pods. */
+const REPLICAS_MS = 15_000;
+/** The loop also runs without an event, to notice timeouts and pods that terminate without a relevant event. */
 const TICK_MS = 500;
 
 export class DrainEngine {
@@ -62,32 +41,32 @@ export class DrainEngine {
   readonly #journal: Journal<Entry>;
   readonly #hooks: DrainHooks | undefined;
   readonly #queue: EvictionQueue;
-  readonly #asked = new Set<string>();
+  readonly #requested = new Set<string>();
   /** Evictions that the API server accepted, by UID, until the pod is gone. */
   readonly #accepted = new Map<string, Entry>();
   readonly #retryAt = new Map<string, number>();
-  /** Times in a row that a pod was not let go although its budgets seemed to allow it. */
+  /** How many times in a row each pod's eviction failed although its budgets seemed to allow it. */
   readonly #races = new Map<string, number>();
-  #toldAway = false;
+  #outageReported = false;
   /** Evictions accepted since a budget's status was last seen; forgotten with the status object itself. */
   readonly #spent = new WeakMap<BudgetFacts, number>();
   readonly #cordoned = new Set<string>();
-  /** Nodes at work now, never more than the limit. */
+  /** The nodes that are being drained. */
   readonly #active = new Set<string>();
-  /** With a pod that may not be evicted, by the workloads as they were when the drain began. */
-  readonly #doubtful = new Set<string>();
-  /** Nodes before this one had their turn. */
-  #turn = 0;
+  /** Nodes with a pod that may not be evicted, judging by workloads that may be out of date. */
+  readonly #refusedNodes = new Set<string>();
+  /** Index of the next node to start. */
+  #nextNode = 0;
   readonly #finishedAt = new Map<string, Date>();
   #gone = 0;
   /** Requests under way, by the pod's UID. */
   readonly #inFlight = new Map<string, Promise<void>>();
-  /** Budgets, as `namespace/name`, of these requests. */
+  /** The budgets (`namespace/name`) that have a request under way. */
   readonly #busy = new Set<string>();
-  /** The first error of a request: it ends the drain. */
+  /** The first failed request, which stops the drain. */
   #failure: { readonly error: unknown } | undefined;
   readonly #deadline: number;
-  #sizesAt: number;
+  #replicasReadAt: number;
 
   constructor(
     context: Context,
@@ -102,15 +81,15 @@ export class DrainEngine {
     this.#journal = journal;
     this.#hooks = hooks;
     this.#queue = new EvictionQueue(view, settings.nodes);
-    this.#sizesAt = context.now().getTime();
-    this.#deadline = this.#sizesAt + settings.timeoutSeconds * 1_000;
-    // What an earlier run asked for, and did not live to see the end of; it may have been killed before it could note the
-    // answer. A pod that is still there is asked again, one that is not has gone.
+    this.#replicasReadAt = context.now().getTime();
+    this.#deadline = this.#replicasReadAt + settings.timeoutSeconds * 1_000;
+    // Resume the unfinished evictions of an earlier run, which may have been killed before it recorded the answer.
+    // A pod that still exists is evicted again. Any other pod is recorded as gone.
     for (const entry of journal.entries) {
-      if (entry.event === "asked") this.#asked.add(entry.uid);
+      if (entry.event === "asked") this.#requested.add(entry.uid);
       if (entry.event === "gone") this.#accepted.delete(entry.uid);
       else this.#accepted.set(entry.uid, entry);
-      view.siblings.hasLeft(relationOf(entry), entry.ready ?? 0);
+      view.siblings.restorePeak(referenceOf(entry), entry.ready ?? 0);
     }
   }
 
@@ -119,7 +98,7 @@ export class DrainEngine {
     try {
       return await this.#loop();
     } finally {
-      // Whatever ends the drain: the answers to what was asked belong into the journal.
+      // However the drain stops, the answers to pending requests must reach the journal.
       await Promise.all(this.#inFlight.values());
     }
   }
@@ -129,117 +108,122 @@ export class DrainEngine {
     for (;;) {
       throwIfStopped(this.#context.signal);
       if (this.#failure !== undefined) throw this.#failure.error;
-      await this.#noteGone();
+      await this.#recordGone();
       const ready = await this.#cordonAhead(
         this.#hooks?.cordonFirst === true ? nodes.length : maxNodesAtOnce,
       );
-      for (const node of this.#view.takeTouched()) this.#look(node);
-      if (ready) this.#openNodes();
-      if (this.#doubtful.size > 0) await this.#lookAgain();
-      await this.#sizesAgain();
-      this.#hooks?.looked(() => this.#state());
+      for (const node of this.#view.takeTouched()) this.#refreshNode(node);
+      if (ready) this.#startNodes();
+      if (this.#refusedNodes.size > 0) await this.#recheckRefused();
+      await this.#refreshReplicas();
+      this.#hooks?.onTick(() => this.#state());
       const empty = nodes.every((node) => this.#finishedAt.has(node));
-      if (empty && this.#hooks?.over() !== false) {
-        // The last pods may have gone while the nodes were looked at, before their answers were there.
+      if (empty && this.#hooks?.isDone() !== false) {
+        // The last pods may have disappeared before their eviction requests returned.
         await Promise.all(this.#inFlight.values());
-        await this.#noteGone();
+        await this.#recordGone();
         return this.#finishedAt;
       }
       if (!empty && this.#context.now().getTime() > this.#deadline) {
-        throw stuckRefusal(this.#settings, this.#view, "the time limit is over", this.#heldBack());
+        throw stuckRefusal(this.#settings, this.#view, "the drain timed out", this.#waitingWorkloads());
       }
-      this.#ask();
-      await this.#view.changed(this.#restMs());
-      // Every pod that goes brings a dozen events: they are looked at together.
-      await sleep(GATHER_MS);
+      this.#sendAllowed();
+      await this.#view.changed(this.#idleMs());
+      // Each eviction causes about a dozen events, so handle them in batches.
+      await sleep(BATCH_MS);
     }
   }
 
-  /** In order, never more than the limit; a node with nothing left is finished at once and makes room. */
-  #openNodes(): void {
+  /** Starts nodes in order, up to the limit. An empty node finishes immediately and frees its slot. */
+  #startNodes(): void {
     const { nodes, maxNodesAtOnce } = this.#settings;
     while (this.#active.size < maxNodesAtOnce) {
-      const node = nodes[this.#turn];
+      const node = nodes[this.#nextNode];
       if (node === undefined || !this.#cordoned.has(node)) return;
-      this.#turn += 1;
+      this.#nextNode += 1;
       this.#active.add(node);
-      this.#look(node);
+      this.#refreshNode(node);
     }
   }
 
-  /** What is to be done on a node whose turn it is, or was: a pod may have been bound to it just before the cordon. */
-  #look(node: string): void {
+  /** Updates a node's queued pods. Finished nodes count too, because a pod may have been bound just before the cordon. */
+  #refreshNode(node: string): void {
     const finished = this.#finishedAt.has(node);
     if (!finished && !this.#active.has(node)) return;
-    const { evict, ending, refuse } = this.#view.bucketsOf(node, this.#settings.acknowledge);
-    if (refuse.length > 0) this.#doubtful.add(node);
+    const { evict, terminating, refuse } = this.#view.bucketsOf(node, this.#settings.acknowledge);
+    if (refuse.length > 0) this.#refusedNodes.add(node);
     this.#queue.set(node, evict);
-    if (evict.length + ending.length + refuse.length > 0) {
+    if (evict.length + terminating.length + refuse.length > 0) {
       this.#finishedAt.delete(node);
       this.#active.add(node);
     } else if (!finished) {
       this.#active.delete(node);
       this.#finishedAt.set(node, this.#context.now());
-      this.#line(`node/${node} drained`);
-      this.#hooks?.drained(node);
+      this.#report(`node/${node} drained`);
+      this.#hooks?.onDrained(node);
     }
   }
 
-  /** A DaemonSet made since the drain began puts its pods on cordoned nodes too: they are nobody's until it is known. */
-  async #lookAgain(): Promise<void> {
+  /**
+   * A DaemonSet created during the drain also runs on cordoned nodes. Its pods look orphaned until workloads are
+   * reread.
+   */
+  async #recheckRefused(): Promise<void> {
     if (!(await this.#readWorkloads())) return;
-    const nodes = [...this.#doubtful];
-    this.#doubtful.clear();
-    for (const node of nodes) this.#look(node);
-    if (this.#doubtful.size > 0)
-      throw stuckRefusal(this.#settings, this.#view, "pods that may not be evicted");
+    const nodes = [...this.#refusedNodes];
+    this.#refusedNodes.clear();
+    for (const node of nodes) this.#refreshNode(node);
+    if (this.#refusedNodes.size > 0)
+      throw stuckRefusal(this.#settings, this.#view, "found pods that may not be evicted");
   }
 
-  /** A workload that waits for substitutes may have been made smaller, or deleted: then none come. */
-  async #sizesAgain(): Promise<void> {
+  /** Replacement pods never appear if the workload was scaled down or deleted. */
+  async #refreshReplicas(): Promise<void> {
     const now = this.#context.now().getTime();
-    if (now < this.#sizesAt + SIZES_MS || this.#heldBack().length === 0) return;
-    this.#sizesAt = now;
-    // What was waited for may have another name by now: that of the workload above it.
-    if (await this.#readWorkloads()) for (const node of [...this.#active]) this.#look(node);
+    if (now < this.#replicasReadAt + REPLICAS_MS || this.#waitingWorkloads().length === 0) return;
+    this.#replicasReadAt = now;
+    // A waiting workload may now be known by its parent's name.
+    if (await this.#readWorkloads()) for (const node of [...this.#active]) this.#refreshNode(node);
   }
 
-  /** @returns false while the API server is away */
+  /** @returns false while the API server is unavailable */
   async #readWorkloads(): Promise<boolean> {
     try {
       await this.#view.readWorkloads();
       return true;
     } catch (error) {
       if (!passes(error)) throw error;
-      this.#tellAway(error.message);
+      this.#reportOutage(error.message);
       return false;
     }
   }
 
   /**
-   * Those whose turn comes, side by side: one after the other, hundreds of nodes would take longer than their pods.
-   * @returns false while the API server is away
+   * Cordons the next nodes in parallel. Cordoning hundreds of nodes in sequence would take longer than evicting their
+   * pods.
+   * @returns false while the API server is unavailable
    */
-  async #cordonAhead(room: number): Promise<boolean> {
-    const left = room - this.#active.size;
-    const turn = this.#settings.nodes
-      .slice(this.#turn, this.#turn + Math.max(left, 0))
+  async #cordonAhead(limit: number): Promise<boolean> {
+    const left = limit - this.#active.size;
+    const due = this.#settings.nodes
+      .slice(this.#nextNode, this.#nextNode + Math.max(left, 0))
       .filter((node) => !this.#cordoned.has(node));
-    if (turn.length === 0) return true;
-    return !(await sideBySide(turn, REQUESTS_AT_ONCE, (node) => this.#cordonOnce(node))).includes(false);
+    if (due.length === 0) return true;
+    return !(await sideBySide(due, REQUESTS_AT_ONCE, (node) => this.#cordonOnce(node))).includes(false);
   }
 
   async #cordonOnce(node: string): Promise<boolean> {
     throwIfStopped(this.#context.signal);
     const { document, api } = this.#context;
     try {
-      if (await cordon(api, node, `${document.stack}@${document.stage}`)) this.#line(`node/${node} cordoned`);
+      if (await cordon(api, node, `${document.stack}@${document.stage}`))
+        this.#report(`node/${node} cordoned`);
     } catch (error) {
       if (passes(error) || (error instanceof ApiError && error.status === 409)) {
-        this.#tellAway(error.message);
+        this.#reportOutage(error.message);
         return false;
       }
-      // It ended by itself, as a spot instance does. What still counts as bound to it is waited for all the same.
+      // The node disappeared, as a spot instance can. The drain still waits for pods that are bound to it.
       if (!(error instanceof ApiError && error.status === 404)) throw error;
       this.#context.progress(`node/${node} is gone`);
     }
@@ -247,49 +231,50 @@ export class DrainEngine {
     return true;
   }
 
-  /** For people, unless somebody sums it up for them. */
-  #line(text: string): void {
+  /** Prints a progress line, unless the hooks print a summary instead. */
+  #report(text: string): void {
     if (this.#hooks === undefined) this.#context.progress(text);
   }
 
-  #tellAway(why: string): void {
-    if (!this.#toldAway) this.#context.progress(`waiting: ${why}`);
-    this.#toldAway = true;
+  #reportOutage(why: string): void {
+    if (!this.#outageReported) this.#context.progress(`waiting: ${why}`);
+    this.#outageReported = true;
   }
 
   /**
-   * Sends what may go now, without waiting for the answers. One request at a time on a budget: of two, the API server
-   * makes one wait half a second, because both write the budget's status (`EvictionsRetry` in eviction.go).
+   * Sends the evictions that are allowed now, without waiting for the answers. Each budget has one request at a time:
+   * two would both write its status, and the API server delays the loser by half a second (`EvictionsRetry` in
+   * eviction.go).
    */
-  #ask(): void {
+  #sendAllowed(): void {
     const now = this.#context.now().getTime();
-    for (const line of this.#queue.lines()) {
+    for (const lane of this.#queue.lanes()) {
       if (this.#inFlight.size >= REQUESTS_AT_ONCE) return;
-      if (!this.#isOpen(line)) continue;
-      let mayLeave = this.#mayLeave(line.workload);
-      for (const pod of line.pods()) {
+      if (!this.#isOpen(lane)) continue;
+      let mayEvict = this.#mayEvict(lane.workload);
+      for (const pod of lane.pods()) {
         if (this.#inFlight.size >= REQUESTS_AT_ONCE) return;
         if (this.#inFlight.has(pod.uid) || (this.#retryAt.get(pod.uid) ?? 0) > now) continue;
-        // One whose answer was lost counts as gone until it is known: it is asked for again, and no other in its place.
-        if (!mayLeave && !this.#view.siblings.isAsked(pod)) continue;
-        this.#send(pod, line.budgets);
-        mayLeave = this.#mayLeave(line.workload);
-        if (!this.#isOpen(line)) break;
+        // If an answer was lost, the pod counts as evicted. Retry that pod, and do not evict a sibling instead.
+        if (!mayEvict && !this.#view.siblings.isRequested(pod)) continue;
+        this.#send(pod, lane.budgets);
+        mayEvict = this.#mayEvict(lane.workload);
+        if (!this.#isOpen(lane)) break;
       }
     }
   }
 
-  #isOpen({ budgets, heedsBudgets }: Line): boolean {
+  #isOpen({ budgets, followsBudgets }: Lane): boolean {
     if (budgets.some((key) => this.#busy.has(key))) return false;
-    if (!heedsBudgets) return true;
-    return budgets.every((key) => this.#hasRoom(key));
+    if (!followsBudgets) return true;
+    return budgets.every((key) => this.#allowsEviction(key));
   }
 
-  #mayLeave(workload: string | null): boolean {
-    return workload === null || this.#view.siblings.mayLeave(workload);
+  #mayEvict(workload: string | null): boolean {
+    return workload === null || this.#view.siblings.mayEvict(workload);
   }
 
-  #hasRoom(key: string): boolean {
+  #allowsEviction(key: string): boolean {
     const budget = this.#view.budget(key);
     if (budget === undefined || budget.status === null) return true;
     return budget.status.disruptionsAllowed - (this.#spent.get(budget) ?? 0) > 0;
@@ -300,7 +285,7 @@ export class DrainEngine {
     // Counted before the answer, so that two pods never spend the same allowance.
     this.#spend(budgets, 1);
     for (const key of keys) this.#busy.add(key);
-    this.#view.siblings.asked(pod);
+    this.#view.siblings.markRequested(pod);
     const request = this.#evictOne(pod, budgets)
       .catch((error: unknown) => {
         this.#failure ??= { error };
@@ -313,8 +298,8 @@ export class DrainEngine {
     this.#inFlight.set(pod.uid, request);
   }
 
-  /** Until the next pod may be asked again, at most a tick; what happens meanwhile wakes the loop earlier. */
-  #restMs(): number {
+  /** Time until the next retry is due, at most one tick. Any event wakes the loop earlier. */
+  #idleMs(): number {
     const now = this.#context.now().getTime();
     const next = [...this.#retryAt.values()].filter((at) => at > now).map((at) => at - now);
     return Math.min(TICK_MS, ...next);
@@ -325,24 +310,24 @@ export class DrainEngine {
   }
 
   async #evictOne(pod: PodFacts, budgets: readonly BudgetFacts[]): Promise<void> {
-    if (!this.#asked.has(pod.uid)) {
-      this.#asked.add(pod.uid);
+    if (!this.#requested.has(pod.uid)) {
+      this.#requested.add(pod.uid);
       await this.#write("asked", pod);
-      this.#line(`evicting pod ${pod.namespace}/${pod.name}`);
+      this.#report(`evicting pod ${pod.namespace}/${pod.name}`);
     }
     const answer = await evict(this.#context.api, pod);
     if (answer.result === "refused") throw stuckRefusal(this.#settings, this.#view, answer.message);
     if (answer.result === "accepted") {
-      this.#toldAway = false;
+      this.#outageReported = false;
       this.#accepted.set(pod.uid, await this.#write("accepted", pod));
       this.#retryIn(pod, ACCEPTED_MS);
       return;
     }
-    // What was counted was not spent. A budget whose status stays as it is brings no event: it is asked again, ever slower.
+    // Return the unused allowance. An unchanged budget status causes no event, so retry with backoff.
     this.#spend(budgets, -1);
-    if (answer.result === "away") this.#tellAway(answer.message);
+    if (answer.result === "away") this.#reportOutage(answer.message);
     if (answer.result === "blocked") {
-      this.#view.siblings.stays(pod);
+      this.#view.siblings.markBlocked(pod);
       await this.#write("blocked", pod);
     }
     const races = this.#races.get(pod.uid) ?? 0;
@@ -354,26 +339,26 @@ export class DrainEngine {
     this.#retryAt.set(pod.uid, this.#context.now().getTime() + milliseconds);
   }
 
-  async #noteGone(): Promise<void> {
+  async #recordGone(): Promise<void> {
     const gone = [...this.#accepted].filter(([uid]) => !this.#view.has(uid));
     const at = this.#context.now().toISOString();
-    // Side by side: the journal syncs together what comes together.
+    // Write in parallel, because the journal syncs concurrent writes together.
     await Promise.all(
       gone.map(async ([uid, entry]) => {
         this.#accepted.delete(uid);
         this.#retryAt.delete(uid);
         await this.#journal.write({ ...entry, event: "gone", at });
         this.#gone += 1;
-        this.#line(`pod/${entry.pod} evicted`);
+        this.#report(`pod/${entry.pod} evicted`);
       }),
     );
   }
 
-  /** Workloads without a budget whose substitutes do not come up. */
-  #heldBack(): string[] {
+  /** Workloads without a budget that are waiting for replacement pods. */
+  #waitingWorkloads(): string[] {
     return this.#queue
-      .lines()
-      .flatMap(({ workload }) => (workload === null || this.#mayLeave(workload) ? [] : [workload]));
+      .lanes()
+      .flatMap(({ workload }) => (workload === null || this.#mayEvict(workload) ? [] : [workload]));
   }
 
   #state(): DrainState {
@@ -383,10 +368,10 @@ export class DrainEngine {
         .filter((node) => !this.#finishedAt.has(node))
         .map((node) => this.#view.bucketsOf(node, this.#settings.acknowledge)),
       gone: this.#gone,
-      lines: this.#queue.lines(),
-      waitsFor: (line) => [
-        ...(line.heedsBudgets ? line.budgets.filter((key) => !this.#hasRoom(key)) : []),
-        ...(line.workload === null || this.#mayLeave(line.workload) ? [] : [line.workload]),
+      lanes: this.#queue.lanes(),
+      waitsFor: (lane) => [
+        ...(lane.followsBudgets ? lane.budgets.filter((key) => !this.#allowsEviction(key)) : []),
+        ...(lane.workload === null || this.#mayEvict(lane.workload) ? [] : [lane.workload]),
       ],
     });
   }

@@ -1,12 +1,12 @@
-/** What the journal of a drain says of a pod. */
+/** Converts between pods and entries in a drain's journal. */
 import type { BudgetFacts, PodFacts } from "../../analysis/inventory.ts";
-import type { Relation } from "../../analysis/budgets/unprotected.ts";
+import type { PodReference } from "../../analysis/budgets/unprotected.ts";
 import type { Entry } from "../runtime/journal.ts";
 import type { DrainView } from "./view.ts";
 
 export function entryOf(event: Entry["event"], pod: PodFacts, view: DrainView, now: Date): Entry {
   const budgets = view.budgetsOf(pod);
-  const ready = budgets.length === 0 ? view.siblings.mostOf(pod) : null;
+  const ready = budgets.length === 0 ? view.siblings.peakOf(pod) : null;
   return {
     at: now.toISOString(),
     event,
@@ -19,8 +19,8 @@ export function entryOf(event: Entry["event"], pod: PodFacts, view: DrainView, n
   };
 }
 
-/** Of a pod that may be gone. */
-export function relationOf({ pod, owner }: Entry): Relation {
+/** Recovers the namespace and controller of a pod that may be gone. */
+export function referenceOf({ pod, owner }: Entry): PodReference {
   const [namespace = ""] = pod.split("/");
   const [kind = "", name = ""] = owner?.split("/") ?? [];
   return { namespace, controller: owner === null ? null : { kind, name, uid: "" } };

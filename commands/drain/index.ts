@@ -1,4 +1,4 @@
-/** U4 and every drain of a rollout: one function, used by the drain command and by the upgrade of nodes. */
+/** Drains nodes. The `drain` command, `drain-workers` and node upgrades all use `drainNodes`. */
 import { z } from "zod";
 import { compareDrain, type DrainComparison } from "../../analysis/drain/comparison.ts";
 import { forecastDrain } from "../../analysis/drain/forecast.ts";
@@ -9,7 +9,8 @@ import { defineCommand, Refusal, type Context } from "../runtime/context.ts";
 import { judge } from "../../analysis/conditions/index.ts";
 import { patiently } from "../../cluster/patience.ts";
 import { holdsSteadily } from "../runtime/steady.ts";
-import { DrainEngine, type DrainHooks } from "./engine.ts";
+import { DrainEngine } from "./engine.ts";
+import type { DrainHooks } from "./settings.ts";
 import { Journal, type Entry } from "../runtime/journal.ts";
 import { drainText } from "./text.ts";
 import { DrainView } from "./view.ts";
@@ -21,7 +22,7 @@ export const DrainSpec = z.strictObject({
   timeoutSeconds: z.number().positive(),
   readySeconds: z.number().nonnegative(),
   terminationSeconds: z.number().nonnegative(),
-  /** First attempt at the stage: a run after an interruption goes on in the same journal. */
+  /** Identifies the first attempt at the stage, so that a run after an interruption continues the same journal. */
   since: z.number().int(),
 });
 export type DrainSpec = z.output<typeof DrainSpec>;
@@ -32,23 +33,23 @@ export interface DrainReport {
   readonly evicted: number;
   readonly seconds: number;
   readonly forecastSeconds: number;
-  /** The evictions of this run against their forecast; null where there were none. */
+  /** This run's evictions compared with the forecast; null if there were none. */
   readonly comparison: DrainComparison | null;
-  /** As kubectl prints a drain. */
+  /** The lines that `kubectl drain` would print. */
   readonly output: readonly string[];
 }
 
 export interface DrainOptions {
-  /** When it was read just before: not read again. */
+  /** An inventory that was just read, to avoid reading it again. */
   readonly inventory?: Inventory;
   /** Part of the journal's name; default: the first node. */
   readonly journal?: string;
-  readonly attend?: (view: DrainView) => DrainHooks;
+  readonly hooks?: (view: DrainView) => DrainHooks;
 }
 
 /**
- * Cordons and empties the nodes. Throws Refusal before anything is changed when a pod may not be evicted or a budget
- * forbids it for good, and later when it gets stuck.
+ * Cordons and empties the nodes. Throws Refusal before any change if a pod may not be evicted or a budget blocks it
+ * permanently, and later if the drain gets stuck.
  */
 export async function drainNodes(
   context: Context,
@@ -59,11 +60,12 @@ export async function drainNodes(
   try {
     const signal = AbortSignal.any([context.signal, watches.signal]);
     const view = await patiently(context, () => DrainView.open(context.api, signal, options.inventory));
-    const demand = { nodes: [...spec.nodes], acknowledge: [...spec.acknowledge] };
-    const refusals = judge({ inventory: view.start }, { condition: "drain-allowed", with: demand }).filter(
-      (finding) => finding.severity === "refuse",
-    );
-    if (refusals.length > 0) throw new Refusal("the drain was not begun: no node was cordoned", refusals);
+    const parameters = { nodes: [...spec.nodes], acknowledge: [...spec.acknowledge] };
+    const refusals = judge(
+      { inventory: view.start },
+      { condition: "drain-allowed", with: parameters },
+    ).filter((finding) => finding.severity === "refuse");
+    if (refusals.length > 0) throw new Refusal("the drain did not start: no node was cordoned", refusals);
     const forecast = forecastDrain(view.start, spec.nodes, { ...spec, acknowledged: spec.acknowledge });
     const file = await context.path(
       "evidence",
@@ -73,7 +75,7 @@ export async function drainNodes(
     const journal = await Journal.open<Entry>(file);
     const before = journal.entries.length;
     const started = context.now().getTime();
-    await new DrainEngine(context, spec, view, journal, options.attend?.(view)).run();
+    await new DrainEngine(context, spec, view, journal, options.hooks?.(view)).run();
     return {
       nodes: spec.nodes,
       journal: file,
@@ -90,18 +92,20 @@ export async function drainNodes(
 }
 
 export const drain = defineCommand({
+  name: "drain",
+  effect: "changes",
+  drains: "nodes",
   spec: DrainSpec.extend({
-    /** Namespace whose pods are listed in after-drain.txt; null: no artefacts (the way back leaves them alone). */
+    /** The namespace whose pods after-drain.txt lists. Null writes no artefacts, so that going back preserves them. */
     listNamespace: z.string().nullable(),
   }),
-  mutates: true,
   run: async (context, { listNamespace, ...spec }) => {
     const report = await drainNodes(context, spec);
     if (listNamespace !== null) {
       await context.artefact("drain.txt", `${report.output.join("\n")}\n`);
       await context.artefact(
         "after-drain.txt",
-        `${(await listSettled(context, spec, listNamespace)).join("\n")}\n`,
+        `${(await listPodsWhenReady(context, spec, listNamespace)).join("\n")}\n`,
       );
     }
     return {
@@ -113,15 +117,15 @@ export const drain = defineCommand({
   },
 });
 
-/** Where the pods are once the substitutes are Ready: before that the list would not say where they will run. */
-async function listSettled(context: Context, spec: DrainSpec, namespace: string): Promise<string[]> {
+/** Waits until the replacement pods are Ready, because an earlier list would not show their nodes. */
+async function listPodsWhenReady(context: Context, spec: DrainSpec, namespace: string): Promise<string[]> {
   const steady = { successes: 1, intervalSeconds: 0.5, timeoutSeconds: spec.timeoutSeconds };
   const { findings } = await holdsSteadily(context, steady, async () => {
     const inventory = await readInventory(context.api);
     const workloads = inventory.workloads.filter((workload) => workload.namespace === namespace);
     return judge({ inventory: { ...inventory, workloads } }, { condition: "workloads-ready", with: {} });
   });
-  if (findings.length > 0) throw new Refusal("the substitutes of the evicted pods are not Ready", findings);
+  if (findings.length > 0) throw new Refusal("the replacement pods are not Ready", findings);
   return (
     await patiently(context, () => printTable(context.api, `/api/v1/namespaces/${namespace}/pods`, true))
   ).slice(1);

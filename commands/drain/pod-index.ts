@@ -1,4 +1,7 @@
-/** Pods by node, kept event by event: with thousands of pods, making it anew at each event would be most of a drain's work. */
+/**
+ * Pods by node, updated incrementally. With thousands of pods, rebuilding it on each event would dominate a drain's
+ * work.
+ */
 import type { PodFacts } from "../../analysis/inventory.ts";
 import type { Change } from "../../cluster/live.ts";
 
@@ -14,19 +17,19 @@ export class PodIndex {
     return [...(this.#byNode.get(node)?.values() ?? [])];
   }
 
-  /** Nodes of which a pod came, changed or went since the last call. */
+  /** The nodes on which a pod was added, changed or deleted since the last call. */
   takeTouched(): ReadonlySet<string> {
     const touched = this.#touched;
     this.#touched = new Set();
     return touched;
   }
 
-  /** What else is known about the pods of every node may have changed. */
+  /** Marks every node as changed, for a change that can affect any pod. */
   touchAll(): void {
     for (const node of this.#byNode.keys()) this.#touched.add(node);
   }
 
-  follow(change: Exclude<Change<PodFacts>, "all">): void {
+  apply(change: Exclude<Change<PodFacts>, "all">): void {
     const { before, after } = change;
     if (before !== undefined && before.nodeName !== null) {
       this.#byNode.get(before.nodeName)?.delete(before.uid);
@@ -43,9 +46,9 @@ export class PodIndex {
 
   #add(pod: PodFacts): void {
     if (pod.nodeName === null) return;
-    const there = this.#byNode.get(pod.nodeName);
-    if (there === undefined) this.#byNode.set(pod.nodeName, new Map([[pod.uid, pod]]));
-    else there.set(pod.uid, pod);
+    const onNode = this.#byNode.get(pod.nodeName);
+    if (onNode === undefined) this.#byNode.set(pod.nodeName, new Map([[pod.uid, pod]]));
+    else onNode.set(pod.uid, pod);
     this.#touched.add(pod.nodeName);
   }
 }

@@ -1,18 +1,18 @@
-/** How far a drain is, for people. */
-import type { Line } from "./queue.ts";
+/** Summarises a drain's progress. */
+import type { Lane } from "./queue.ts";
 import type { Buckets } from "./view.ts";
 
 export interface DrainState {
   readonly nodesDone: number;
   readonly nodes: number;
   readonly podsGone: number;
-  /** On all nodes that are not empty yet, also where their turn has not come. */
+  /** Includes pods on nodes whose drain has not started. */
   readonly podsLeft: number;
-  /** Of these, the ones that are on their way out. */
-  readonly podsEnding: number;
+  /** The part of `podsLeft` that is terminating. */
+  readonly podsTerminating: number;
   /**
-   * Budgets, as `namespace/name`, that allow no eviction now, and workloads without one (`Deployment shop/web`) that wait for substitutes; how
-   * many pods wait for each, most first.
+   * Budgets (`namespace/name`) that allow no eviction now, and workloads without one (`Deployment shop/web`) that wait
+   * for replacement pods. Sorted by the number of waiting pods, highest first.
    */
   readonly waiting: readonly { readonly budget: string; readonly pods: number }[];
 }
@@ -21,27 +21,27 @@ export function stateOf({
   nodes,
   left,
   gone,
-  lines,
+  lanes,
   waitsFor,
 }: {
   readonly nodes: readonly string[];
-  /** Of nodes that are not empty yet. */
+  /** The pods of each node that is not empty yet. */
   readonly left: readonly Buckets[];
   readonly gone: number;
-  readonly lines: readonly Line[];
-  readonly waitsFor: (line: Line) => readonly string[];
+  readonly lanes: readonly Lane[];
+  readonly waitsFor: (lane: Lane) => readonly string[];
 }): DrainState {
   const waiting = new Map<string, number>();
-  for (const line of lines) {
-    for (const key of waitsFor(line)) waiting.set(key, (waiting.get(key) ?? 0) + line.size);
+  for (const lane of lanes) {
+    for (const key of waitsFor(lane)) waiting.set(key, (waiting.get(key) ?? 0) + lane.size);
   }
-  const ending = left.reduce((sum, one) => sum + one.ending.length, 0);
+  const terminating = left.reduce((sum, one) => sum + one.terminating.length, 0);
   return {
     nodesDone: nodes.length - left.length,
     nodes: nodes.length,
     podsGone: gone,
-    podsLeft: left.reduce((sum, one) => sum + one.evict.length, ending),
-    podsEnding: ending,
+    podsLeft: left.reduce((sum, one) => sum + one.evict.length, terminating),
+    podsTerminating: terminating,
     waiting: [...waiting].map(([budget, pods]) => ({ budget, pods })).sort((a, b) => b.pods - a.pods),
   };
 }

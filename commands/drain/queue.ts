@@ -1,37 +1,40 @@
 /**
- * Pods that wait for their eviction, by the budgets on them: with thousands of pods only the budgets that have room are
- * looked at. Within a budget the pods of earlier nodes come first, so that nodes get empty one after the other.
+ * Pods that wait for eviction, grouped into lanes by budget, so that the drain can skip all pods of an exhausted budget
+ * at once. Within a lane, pods on earlier nodes come first, so that nodes become empty one after another.
  */
-import { movesWhenAsked } from "../../analysis/budgets/operators.ts";
+import { migratesOnEviction } from "../../analysis/budgets/operators.ts";
 import type { PodFacts } from "../../analysis/inventory.ts";
 import type { DrainView } from "./view.ts";
 
-export interface Line {
-  /** Budgets on all of its pods, as `namespace/name`. */
+export interface Lane {
+  /** The budgets that cover every pod in the lane, as `namespace/name`. */
   readonly budgets: readonly string[];
-  /** Its budgets say when they may go. Not so of unhealthy pods, and of those that move when they are asked: only the API server can tell. */
-  readonly heedsBudgets: boolean;
-  /** Where there is no budget: the workload that they are all of. Null: nothing keeps them. */
+  /**
+   * The budgets' status predicts the API server's answer. False for unhealthy pods and for pods that migrate on
+   * eviction.
+   */
+  readonly followsBudgets: boolean;
+  /** The pods' workload, if it limits evictions in the absence of a budget; otherwise null. */
   readonly workload: string | null;
   /** Earlier nodes first. */
   pods(): PodFacts[];
   readonly size: number;
 }
 
-class NodeLine implements Line {
+class NodeLane implements Lane {
   readonly budgets: readonly string[];
-  readonly heedsBudgets: boolean;
+  readonly followsBudgets: boolean;
   readonly workload: string | null;
   readonly byNode = new Map<string, PodFacts[]>();
   readonly #orderOf: (node: string) => number;
   size = 0;
 
   constructor(
-    { budgets, heedsBudgets, workload }: Pick<Line, "budgets" | "heedsBudgets" | "workload">,
+    { budgets, followsBudgets, workload }: Pick<Lane, "budgets" | "followsBudgets" | "workload">,
     orderOf: (node: string) => number,
   ) {
     this.budgets = budgets;
-    this.heedsBudgets = heedsBudgets;
+    this.followsBudgets = followsBudgets;
     this.workload = workload;
     this.#orderOf = orderOf;
   }
@@ -46,48 +49,48 @@ class NodeLine implements Line {
 export class EvictionQueue {
   readonly #view: DrainView;
   readonly #order: ReadonlyMap<string, number>;
-  readonly #lines = new Map<string, NodeLine>();
-  /** In which lines a node has pods. */
-  readonly #linesOf = new Map<string, NodeLine[]>();
+  readonly #lanes = new Map<string, NodeLane>();
+  /** The lanes in which each node has pods. */
+  readonly #lanesOf = new Map<string, NodeLane[]>();
 
   constructor(view: DrainView, nodes: readonly string[]) {
     this.#view = view;
     this.#order = new Map(nodes.map((node, index) => [node, index]));
   }
 
-  /** Longest first: the budget with the most to do sets the end of the drain. */
-  lines(): Line[] {
-    return [...this.#lines.values()].filter(({ size }) => size > 0).sort((a, b) => b.size - a.size);
+  /** Longest first, because the budget with the most pods determines when the drain finishes. */
+  lanes(): Lane[] {
+    return [...this.#lanes.values()].filter(({ size }) => size > 0).sort((a, b) => b.size - a.size);
   }
 
-  /** Puts these in the place of whatever waited on the node. */
+  /** Replaces the node's queued pods. */
   set(node: string, pods: readonly PodFacts[]): void {
-    for (const line of this.#linesOf.get(node) ?? []) {
-      line.size -= line.byNode.get(node)?.length ?? 0;
-      line.byNode.delete(node);
+    for (const lane of this.#lanesOf.get(node) ?? []) {
+      lane.size -= lane.byNode.get(node)?.length ?? 0;
+      lane.byNode.delete(node);
     }
-    const lines = new Set<NodeLine>();
+    const lanes = new Set<NodeLane>();
     for (const pod of pods) {
-      const line = this.#lineOf(pod);
-      const there = line.byNode.get(node);
-      if (there === undefined) line.byNode.set(node, [pod]);
-      else there.push(pod);
-      line.size += 1;
-      lines.add(line);
+      const lane = this.#laneOf(pod);
+      const onNode = lane.byNode.get(node);
+      if (onNode === undefined) lane.byNode.set(node, [pod]);
+      else onNode.push(pod);
+      lane.size += 1;
+      lanes.add(lane);
     }
-    this.#linesOf.set(node, [...lines]);
+    this.#lanesOf.set(node, [...lanes]);
   }
 
-  #lineOf(pod: PodFacts): NodeLine {
+  #laneOf(pod: PodFacts): NodeLane {
     const budgets = this.#view.budgetKeysOf(pod);
-    const heedsBudgets = pod.ready && !movesWhenAsked(pod);
-    const workload = budgets.length === 0 && heedsBudgets ? this.#view.siblings.nameOf(pod) : null;
-    const key = `${heedsBudgets} ${budgets.join(" ")} ${workload ?? ""}`;
-    let line = this.#lines.get(key);
-    if (line === undefined) {
-      line = new NodeLine({ budgets, heedsBudgets, workload }, (node) => this.#order.get(node) ?? 0);
-      this.#lines.set(key, line);
+    const followsBudgets = pod.ready && !migratesOnEviction(pod);
+    const workload = budgets.length === 0 && followsBudgets ? this.#view.siblings.nameOf(pod) : null;
+    const key = `${followsBudgets} ${budgets.join(" ")} ${workload ?? ""}`;
+    let lane = this.#lanes.get(key);
+    if (lane === undefined) {
+      lane = new NodeLane({ budgets, followsBudgets, workload }, (node) => this.#order.get(node) ?? 0);
+      this.#lanes.set(key, lane);
     }
-    return line;
+    return lane;
   }
 }

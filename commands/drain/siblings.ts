@@ -1,105 +1,109 @@
-/** Pods of workloads without a budget, kept event by event: how many may go before their substitutes are Ready. */
+/** Tracks the pods of workloads without a budget, to decide how many may be evicted before replacements are Ready. */
 import type { PodFacts } from "../../analysis/inventory.ts";
-import { staying, type Makers, type Relation } from "../../analysis/budgets/unprotected.ts";
+import {
+  podsToKeep,
+  type ReplicatedWorkloads,
+  type PodReference,
+} from "../../analysis/budgets/unprotected.ts";
 import type { Change } from "../../cluster/live.ts";
 
-interface Family {
+interface Replicas {
   /** By UID. */
   readonly pods: Map<string, PodFacts>;
-  /** Ready at one time, since the drain began. */
-  most: number;
-  /** How many there are to be. No limit while nobody knows: a workload made since the drain began. */
-  wanted: number;
+  /** The most pods that were Ready at the same time since the drain started. */
+  peak: number;
+  /** Infinity while unknown, as for a workload that was created after the drain started. */
+  desiredReplicas: number;
 }
 
 export class Siblings {
-  #makers: Makers;
-  readonly #families = new Map<string, Family>();
-  /** UIDs of pods that were asked to go: the watch may not say yet that they are ending. */
-  readonly #asked = new Set<string>();
+  #workloads: ReplicatedWorkloads;
+  readonly #byWorkload = new Map<string, Replicas>();
+  /** UIDs of pods whose eviction was requested. The watch may not show them as terminating yet. */
+  readonly #requested = new Set<string>();
 
-  constructor(makers: Makers, pods: Iterable<PodFacts>) {
-    this.#makers = makers;
+  constructor(workloads: ReplicatedWorkloads, pods: Iterable<PodFacts>) {
+    this.#workloads = workloads;
     this.reset(pods);
   }
 
   reset(pods: Iterable<PodFacts>): void {
-    for (const { pods: known } of this.#families.values()) known.clear();
+    for (const { pods: known } of this.#byWorkload.values()) known.clear();
     for (const pod of pods) this.#add(pod);
   }
 
-  /** Workloads were read again. One that is gone wants no pod. */
-  resize(makers: Makers, pods: Iterable<PodFacts>): void {
-    const before = [...this.#families.values()].flatMap(({ pods: known, most }) =>
-      [...known.values()].slice(0, 1).map((one) => ({ one, most })),
+  /** Applies workloads that were reread. A deleted workload counts as 0 replicas. */
+  resize(workloads: ReplicatedWorkloads, pods: Iterable<PodFacts>): void {
+    const before = [...this.#byWorkload.values()].flatMap(({ pods: known, peak }) =>
+      [...known.values()].slice(0, 1).map((pod) => ({ pod, peak })),
     );
-    this.#makers = makers;
+    this.#workloads = workloads;
     this.reset(pods);
-    for (const family of this.#families.values()) {
-      const [one] = family.pods.values();
-      if (one !== undefined) family.wanted = makers.wanted(one) ?? 0;
+    for (const replicas of this.#byWorkload.values()) {
+      const [pod] = replicas.pods.values();
+      if (pod !== undefined) replicas.desiredReplicas = workloads.desiredReplicas(pod) ?? 0;
     }
-    // One that was known by its ReplicaSet alone may be that of a Deployment now.
-    for (const { one, most } of before) this.hasLeft(one, most);
+    // A workload that was known only as a ReplicaSet may now be known by its Deployment's name.
+    for (const { pod, peak } of before) this.restorePeak(pod, peak);
   }
 
-  follow({ before, after }: Exclude<Change<PodFacts>, "all">): void {
-    if (before !== undefined) this.#familyOf(before)?.pods.delete(before.uid);
+  apply({ before, after }: Exclude<Change<PodFacts>, "all">): void {
+    if (before !== undefined) this.#replicasOf(before)?.pods.delete(before.uid);
     if (after !== undefined) this.#add(after);
   }
 
-  /** The workload that a pod is of, as its name; null for one that nobody replaces. */
-  nameOf(pod: Relation): string | null {
-    return this.#makers.of(pod);
+  /** The name of the pod's workload; null if the drain cannot wait for a replacement. */
+  nameOf(pod: PodReference): string | null {
+    return this.#workloads.nameOf(pod);
   }
 
-  /** Whether one more of these may go now. */
-  mayLeave(name: string): boolean {
-    const family = this.#families.get(name);
-    if (family === undefined || family.pods.size === 0) return true;
-    const ready = [...family.pods.values()].filter(
-      (pod) => pod.ready && !pod.terminating && !this.#asked.has(pod.uid),
+  /** Whether another pod of this workload may be evicted now. */
+  mayEvict(name: string): boolean {
+    const replicas = this.#byWorkload.get(name);
+    if (replicas === undefined || replicas.pods.size === 0) return true;
+    const ready = [...replicas.pods.values()].filter(
+      (pod) => pod.ready && !pod.terminating && !this.#requested.has(pod.uid),
     ).length;
-    family.most = Math.max(family.most, ready);
-    return ready > staying(family.most, family.wanted);
+    replicas.peak = Math.max(replicas.peak, ready);
+    return ready > podsToKeep(replicas.peak, replicas.desiredReplicas);
   }
 
-  isAsked({ uid }: PodFacts): boolean {
-    return this.#asked.has(uid);
+  isRequested({ uid }: PodFacts): boolean {
+    return this.#requested.has(uid);
   }
 
-  asked({ uid }: PodFacts): void {
-    this.#asked.add(uid);
+  markRequested({ uid }: PodFacts): void {
+    this.#requested.add(uid);
   }
 
-  /** How many were Ready at one time; null for a pod that nobody replaces. */
-  mostOf(pod: Relation): number | null {
-    return this.#familyOf(pod)?.most ?? null;
+  /** The peak number of Ready pods in the pod's workload; null if it is not tracked. */
+  peakOf(pod: PodReference): number | null {
+    return this.#replicasOf(pod)?.peak ?? null;
   }
 
-  /** One of so many left in an earlier run: what is Ready now may not be all. */
-  hasLeft(pod: Relation, most: number): void {
-    const family = this.#familyOf(pod);
-    if (family !== undefined) family.most = Math.max(family.most, most);
+  /** Restores the peak from an earlier run, whose evictions may have lowered the number of Ready pods. */
+  restorePeak(pod: PodReference, peak: number): void {
+    const replicas = this.#replicasOf(pod);
+    if (replicas !== undefined) replicas.peak = Math.max(replicas.peak, peak);
   }
 
-  /** It was not let go. */
-  stays({ uid }: PodFacts): void {
-    this.#asked.delete(uid);
+  /** Records that the API server refused the eviction. */
+  markBlocked({ uid }: PodFacts): void {
+    this.#requested.delete(uid);
   }
 
-  #familyOf(pod: Relation): Family | undefined {
+  #replicasOf(pod: PodReference): Replicas | undefined {
     const name = this.nameOf(pod);
-    return name === null ? undefined : this.#families.get(name);
+    return name === null ? undefined : this.#byWorkload.get(name);
   }
 
   #add(pod: PodFacts): void {
     const name = this.nameOf(pod);
     if (name === null) return;
-    const family = this.#families.get(name);
-    if (family === undefined) {
-      const wanted = this.#makers.wanted(pod) ?? Infinity;
-      this.#families.set(name, { pods: new Map([[pod.uid, pod]]), most: 0, wanted });
-    } else family.pods.set(pod.uid, pod);
+    const replicas = this.#byWorkload.get(name);
+    if (replicas === undefined) {
+      const desiredReplicas = this.#workloads.desiredReplicas(pod) ?? Infinity;
+      this.#byWorkload.set(name, { pods: new Map([[pod.uid, pod]]), peak: 0, desiredReplicas });
+    } else replicas.pods.set(pod.uid, pod);
   }
 }

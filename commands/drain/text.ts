@@ -1,4 +1,4 @@
-/** The output of a drain, in the words of `kubectl drain`, from its journal: whole also when several runs made it. */
+/** Builds the output of `kubectl drain` from the journal, so that it is complete even if the drain took several runs. */
 import { podKey } from "../../analysis/drain/filters.ts";
 import type { Entry, Journal } from "../runtime/journal.ts";
 import type { DrainView } from "./view.ts";

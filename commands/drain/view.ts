@@ -1,10 +1,10 @@
-/** What a drain looks at, kept true by watches: pods by node, budgets, and which pods may be evicted. */
+/** A drain's view of the cluster, kept current by watches: pods by node, budgets, and which pods may be evicted. */
 import type { V1Pod, V1PodDisruptionBudget } from "@kubernetes/client-node";
 import { BudgetIndex } from "../../analysis/budgets/budgets.ts";
 import { classifyPods, type PodDecision } from "../../analysis/drain/filters.ts";
 import type { BudgetFacts, Inventory, PodFacts } from "../../analysis/inventory.ts";
 import { Owners } from "../../analysis/workloads/owners.ts";
-import { Disks, Makers } from "../../analysis/budgets/unprotected.ts";
+import { NodeBoundVolumes, ReplicatedWorkloads } from "../../analysis/budgets/unprotected.ts";
 import type { Api } from "../../cluster/api.ts";
 import { budgetFacts, podFacts, readInventory, readWorkloads } from "../../cluster/inventory.ts";
 import { LiveCollection, type Change } from "../../cluster/live.ts";
@@ -13,27 +13,26 @@ import { Siblings } from "./siblings.ts";
 
 export interface Buckets {
   readonly evict: readonly PodFacts[];
-  /** Ending already: not asked for again, but the node is not empty before they are gone. */
-  readonly ending: readonly PodFacts[];
+  /** These pods need no eviction, but the node is not empty until they are gone. */
+  readonly terminating: readonly PodFacts[];
   readonly refuse: readonly PodDecision[];
 }
 
 export class DrainView {
-  /** As it was at the start. */
+  /** The inventory when the drain started. */
   readonly start: Inventory;
   readonly #api: Api;
   #workloads: Inventory["workloads"];
   readonly #pods: LiveCollection<PodFacts>;
   readonly #budgets: LiveCollection<BudgetFacts>;
   readonly #index: PodIndex;
-  /** As they were at the start. */
-  readonly #disks: Disks;
-  /** Of workloads, for those without a budget. */
+  /** Not updated after the start. */
+  readonly #volumes: NodeBoundVolumes;
   readonly siblings: Siblings;
   #decisions = new WeakMap<PodFacts, PodDecision>();
   /** By `namespace/name`. */
   readonly #byKey = new Map<string, BudgetFacts>();
-  /** Which budgets are on which pods: holds for as long as no selector changes, whatever the statuses do. */
+  /** Caches which budgets cover which pods. Only a change of a selector invalidates it. */
   #selectors: BudgetIndex | undefined;
   #covered = new WeakMap<PodFacts, readonly string[]>();
   #changed = false;
@@ -51,23 +50,23 @@ export class DrainView {
     this.#pods = pods;
     this.#budgets = budgets;
     this.#index = new PodIndex(pods.items.values());
-    this.#disks = new Disks(start);
-    this.siblings = new Siblings(this.#makers(), pods.items.values());
-    this.#followBudget("all");
+    this.#volumes = new NodeBoundVolumes(start);
+    this.siblings = new Siblings(this.#replicated(), pods.items.values());
+    this.#applyBudgetChange("all");
     pods.onChange((change) => {
       for (const index of [this.#index, this.siblings]) {
         if (change === "all") index.reset(pods.items.values());
-        else index.follow(change);
+        else index.apply(change);
       }
       this.wake();
     });
     budgets.onChange((change) => {
-      this.#followBudget(change);
+      this.#applyBudgetChange(change);
       this.wake();
     });
   }
 
-  /** @param start  when it was read just before: not read again */
+  /** @param start an inventory that was just read, to avoid reading it again */
   static async open(api: Api, signal: AbortSignal, start?: Inventory): Promise<DrainView> {
     const [inventory, pods, budgets] = await Promise.all([
       start ?? readInventory(api),
@@ -86,7 +85,7 @@ export class DrainView {
     return this.#pods.items.has(uid);
   }
 
-  /** Nodes whose pods, or the budgets on them, are others than at the last call. */
+  /** The nodes whose pods, or those pods' budgets, have changed since the last call. */
   takeTouched(): ReadonlySet<string> {
     return this.#index.takeTouched();
   }
@@ -106,7 +105,7 @@ export class DrainView {
     this.#changed = false;
   }
 
-  /** As a change would: for news that no watch brings. */
+  /** Resolves `changed` for an event that does not come from a watch. */
   wake(): void {
     this.#changed = true;
     this.#wake?.();
@@ -116,25 +115,26 @@ export class DrainView {
     const decisions = this.#decide(this.#index.on(node), acknowledge);
     return {
       evict: decisions.filter(({ behaviour }) => behaviour === "evict").map(({ pod }) => pod),
-      ending: decisions.filter(({ waitFor }) => waitFor).map(({ pod }) => pod),
+      terminating: decisions.filter(({ waitFor }) => waitFor).map(({ pod }) => pod),
       refuse: decisions.filter(({ behaviour }) => behaviour === "refuse"),
     };
   }
 
   /**
-   * Owners hardly ever change while a drain goes on: they are read again only where a pod's is not known, or where substitutes do not come.
+   * Workloads rarely change during a drain, so they are reread only if a pod's owner is unknown or replacements do not
+   * appear.
    */
   async readWorkloads(): Promise<void> {
     this.#workloads = await readWorkloads(this.#api);
     this.#decisions = new WeakMap();
-    this.siblings.resize(this.#makers(), this.#pods.items.values());
+    this.siblings.resize(this.#replicated(), this.#pods.items.values());
   }
 
-  #makers(): Makers {
-    return new Makers(new Owners(this.#workloads), this.#disks);
+  #replicated(): ReplicatedWorkloads {
+    return new ReplicatedWorkloads(new Owners(this.#workloads), this.#volumes);
   }
 
-  /** Asks the API server itself, before something that cannot be undone: a watch may be late. */
+  /** Queries the API server directly. Use it before an irreversible step, because a watch can lag. */
   async isEmptyNow(node: string, acknowledge: readonly string[]): Promise<boolean> {
     const { items } = await this.#api.list<V1Pod>("/api/v1/pods", { fieldSelector: `spec.nodeName=${node}` });
     const settings = { acknowledged: acknowledge, workloads: this.#workloads };
@@ -142,7 +142,7 @@ export class DrainView {
     return evict.length + refuse.length + waitFor.length === 0;
   }
 
-  /** A pod's facts object stands for one state of it: what was decided for it holds until the watch brings another. */
+  /** Each `PodFacts` object is one state of a pod, so its decision is valid until the watch delivers a new object. */
   #decide(pods: readonly PodFacts[], acknowledge: readonly string[]): PodDecision[] {
     const fresh = pods.filter((pod) => !this.#decisions.has(pod));
     if (fresh.length > 0) {
@@ -153,7 +153,7 @@ export class DrainView {
     return pods.flatMap((pod) => this.#decisions.get(pod) ?? []);
   }
 
-  /** Pods of DaemonSets on this node: they stay, and people are told. */
+  /** The DaemonSet pods on this node, which the drain skips and reports. */
   skippedDaemons(node: string): readonly PodFacts[] {
     return this.#index.on(node).filter((pod) => pod.controller?.kind === "DaemonSet");
   }
@@ -177,7 +177,7 @@ export class DrainView {
     return this.#byKey.get(key);
   }
 
-  /** The world as it is now, for findings. */
+  /** The current inventory, for findings. */
   now(): Inventory {
     return {
       ...this.start,
@@ -187,7 +187,7 @@ export class DrainView {
     };
   }
 
-  #followBudget(change: Change<BudgetFacts>): void {
+  #applyBudgetChange(change: Change<BudgetFacts>): void {
     if (change === "all") {
       this.#byKey.clear();
       for (const budget of this.#budgets.items.values()) this.#byKey.set(budgetKey(budget), budget);
@@ -207,4 +207,4 @@ export class DrainView {
   }
 }
 
-export const budgetKey = ({ namespace, name }: BudgetFacts): string => `${namespace}/${name}`;
+const budgetKey = ({ namespace, name }: BudgetFacts): string => `${namespace}/${name}`;

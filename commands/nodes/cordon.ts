@@ -1,4 +1,4 @@
-/** U2 and U5: takes nodes out of scheduling, and gives them back. */
+/** The `cordon` and `uncordon` commands. */
 import { z } from "zod";
 import { cordon as cordonNode, uncordon as uncordonNode } from "../../cluster/actions.ts";
 import { printTable } from "../../cluster/tables.ts";
@@ -7,16 +7,17 @@ import { patiently } from "../../cluster/patience.ts";
 
 const Spec = z.strictObject({
   nodes: z.array(z.string()).min(1),
-  /** Write cordon.txt and cordon-note.txt, or uncordon.txt. Undoing a stage leaves the artefacts of the way forward alone. */
+  /** Whether to write cordon.txt and cordon-note.txt, or uncordon.txt. False when going back, to preserve them. */
   artefacts: z.boolean(),
 });
 
-export const CORDON_NOTE =
+const CORDON_NOTE =
   "cordon only keeps new pods from being scheduled onto the node; pods that already run there are left alone and keep running.";
 
 export const cordon = defineCommand({
+  name: "cordon",
+  effect: "changes",
   spec: Spec,
-  mutates: true,
   run: async (context, spec) => {
     const by = `${context.document.stack}@${context.document.stage}`;
     const lines: string[] = [];
@@ -35,8 +36,9 @@ export const cordon = defineCommand({
 });
 
 export const uncordon = defineCommand({
+  name: "uncordon",
+  effect: "changes",
   spec: Spec,
-  mutates: true,
   run: async (context, spec) => {
     const lines: string[] = [];
     for (const node of spec.nodes) {

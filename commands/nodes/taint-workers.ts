@@ -1,12 +1,13 @@
 /**
- * V6: puts one taint on every worker of a VPC, or takes it away; other taints are left alone. Workers are found by the tag
- * `KubernetesCluster` and the VPC of the instance behind each node. Their groups get the taint as a tag for the cluster autoscaler.
+ * Adds or removes one taint on every worker of a VPC, and leaves other taints alone. Workers are selected by their
+ * instance's VPC and `KubernetesCluster` tag. Their Auto Scaling groups get the taint as a tag for the cluster
+ * autoscaler.
  */
 import type { V1Node } from "@kubernetes/client-node";
 import { z } from "zod";
 import type { AwsFacts } from "../../analysis/aws.ts";
 import { placeText } from "../../analysis/conditions/vpc/selection.ts";
-import { describe, type Finding } from "../../analysis/finding.ts";
+import { defineRule, describe, type Finding } from "../../analysis/finding.ts";
 import type { Inventory, NodeFacts } from "../../analysis/inventory.ts";
 import {
   groupsIn,
@@ -26,15 +27,29 @@ import { defineCommand, Refusal, type Context, type Outcome } from "../runtime/c
 import { pause, throwIfStopped } from "../../cluster/interrupt.ts";
 import { patiently } from "../../cluster/patience.ts";
 
+const WORKERS_NONE = defineRule({
+  code: "WORKERS-NONE",
+  severity: "refuse",
+  rule: "there must be a worker to taint: a node whose instance is in the VPC and has the cluster's KubernetesCluster tag",
+  repair: "compare the VPC, tag, labels and Auto Scaling groups with the config",
+});
+
+const TAINT_OCCUPIED = defineRule({
+  code: "TAINT-OCCUPIED",
+  severity: "refuse",
+  rule: "a node has only one taint per key and effect, and a taint that someone else set is never overwritten",
+  repair: "find out who set the taint and remove it, or choose another key in the config (vpc.taint)",
+});
+
 const Spec = z.strictObject({
   aws: AwsAccess,
   vpc: z.string(),
-  /** Only nodes that carry all of these. */
+  /** Selects only nodes that have all these labels. */
   labels: z.record(z.string(), z.string()),
-  /** Only workers that these Auto Scaling groups have started. Default: all of the VPC. */
+  /** Selects only workers of these Auto Scaling groups. Default: all workers in the VPC. */
   groups: z.array(z.string()).optional(),
   taint: z.strictObject({ key: z.string(), value: z.string(), effect: z.string() }),
-  /** False: removed. */
+  /** False removes the taint. */
   present: z.boolean(),
 });
 export type TaintSpec = z.output<typeof Spec>;
@@ -42,17 +57,21 @@ export type TaintSpec = z.output<typeof Spec>;
 const REQUESTS_AT_ONCE = 16;
 
 export interface TaintTiming {
-  /** Between two looks for nodes that have joined. */
-  readonly lookMs: number;
-  /** So long an instance may take to become a Node: one launched before its template had the taint joins without it. */
+  /** How often to poll for nodes that have joined. */
+  readonly pollMs: number;
+  /**
+   * How long to wait for an instance to become a Node. If it launched before its template had the taint, it joins
+   * untainted.
+   */
   readonly joinMs: number;
 }
 
-const TIMING: TaintTiming = { lookMs: 3_000, joinMs: 180_000 };
+const TIMING: TaintTiming = { pollMs: 3_000, joinMs: 180_000 };
 
 export const taintWorkers = defineCommand({
+  name: "taint-workers",
+  effect: "changes",
   spec: Spec,
-  mutates: true,
   run: (context, spec) => withAws(context, spec.aws, (aws) => taint(context, spec, aws)),
 });
 
@@ -62,27 +81,27 @@ export async function taint(
   context: Context,
   spec: TaintSpec,
   aws: AwsSide,
-  { lookMs, joinMs }: TaintTiming = TIMING,
+  { pollMs, joinMs }: TaintTiming = TIMING,
 ): Promise<Outcome> {
   const until = context.now().getTime() + joinMs;
-  const facts = await patiently(context, () => aws.facts(), lookMs);
-  const inventory = await patiently(context, () => readInventory(context.api), lookMs);
+  const facts = await patiently(context, () => aws.facts(), pollMs);
+  const inventory = await patiently(context, () => readInventory(context.api), pollMs);
   let found = workersAmong(inventory, facts, spec);
-  demandWorkers(found.workers, spec);
-  demandFree(found.workers, spec);
+  assertHasWorkers(found.workers, spec);
+  assertNoConflict(found.workers, spec);
   const seen: Results = new Map();
-  let told = "";
+  let lastLine = "";
   for (;;) {
     const fresh = found.workers.filter(({ name }) => !seen.has(name));
     if (fresh.length > 0 && seen.size > 0) context.progress(`joined meanwhile: ${namesOf(fresh)}`);
-    await setAll(context, spec, fresh, seen, lookMs);
-    const over = !spec.present || found.joining.length === 0 || context.now().getTime() > until;
-    if (fresh.length === 0 && over) break;
+    await setAll(context, spec, fresh, seen, pollMs);
+    const done = !spec.present || found.joining.length === 0 || context.now().getTime() > until;
+    if (fresh.length === 0 && done) break;
     if (fresh.length === 0) {
-      const line = `waiting for instances that are no nodes yet: ${found.joining.join(", ")}`;
-      if (line !== told) context.progress(line);
-      told = line;
-      await pause(lookMs, context.signal);
+      const line = `waiting for instances that have not joined yet: ${found.joining.join(", ")}`;
+      if (line !== lastLine) context.progress(line);
+      lastLine = line;
+      await pause(pollMs, context.signal);
     }
     found = await patiently(
       context,
@@ -90,10 +109,10 @@ export async function taint(
         const [nodes, instances] = await Promise.all([readNodes(context), aws.instances()]);
         return workersAmong({ ...inventory, nodes }, { ...facts, instances }, spec);
       },
-      lookMs,
+      pollMs,
     );
   }
-  await patiently(context, () => tagGroups(context, spec, aws, facts, found.machines), lookMs);
+  await patiently(context, () => tagGroups(context, spec, aws, facts, found.machines), pollMs);
   return outcomeOf(spec, seen, found.joining);
 }
 
@@ -104,7 +123,7 @@ async function tagGroups(
   facts: AwsFacts,
   workers: readonly Worker[],
 ): Promise<void> {
-  // A tag speaks for all nodes of a group, and labels may select only some.
+  // A tag applies to all nodes of a group, and labels may select only some.
   if (Object.keys(spec.labels).length > 0) return;
   const { key, value } = taintTag(spec.taint);
   const groups = groupsIn({ ...facts, groups: await aws.groups() }, spec);
@@ -121,15 +140,15 @@ async function tagGroups(
   }
 }
 
-interface Found {
+interface SelectedWorkers {
   readonly workers: readonly NodeFacts[];
   /** The same nodes with their instances. */
   readonly machines: readonly Worker[];
-  /** Instances of a group that no Node stands for. */
+  /** Instances in an Auto Scaling group that have no Node yet. */
   readonly joining: readonly string[];
 }
 
-function workersAmong(inventory: Inventory, facts: AwsFacts, spec: TaintSpec): Found {
+function workersAmong(inventory: Inventory, facts: AwsFacts, spec: TaintSpec): SelectedWorkers {
   const { vpc, labels, groups } = spec;
   const found = selectWorkers(inventory, facts, { vpc, labels, groups, clusterTag: spec.aws.clusterTag });
   return {
@@ -145,45 +164,43 @@ function outcomeOf(spec: TaintSpec, seen: Results, joining: readonly string[]): 
   const [changed, already] = [of("changed"), of("already")];
   return {
     summary:
-      `${textOf(spec)} ${spec.present ? "on" : "off"} ${changed.length + already.length} workers in ${placeText(spec)}: ` +
-      `${changed.length} changed, ${already.length} were so already` +
+      `${taintText(spec)} ${spec.present ? "on" : "off"} ${changed.length + already.length} workers in ${placeText(spec)}: ` +
+      `${changed.length} changed, ${already.length} unchanged` +
       (spec.present && joining.length > 0
-        ? `; no nodes yet, and not looked after: ${joining.join(", ")}`
+        ? `; skipped because they have not joined: ${joining.join(", ")}`
         : ""),
-    seen: { taint: textOf(spec), present: spec.present, changed, already, gone: of("gone"), joining },
+    seen: { taint: taintText(spec), present: spec.present, changed, already, gone: of("gone"), joining },
   };
 }
 
-const textOf = ({ taint: { key, value, effect } }: TaintSpec): string =>
+const taintText = ({ taint: { key, value, effect } }: TaintSpec): string =>
   `${key}${value === "" ? "" : `=${value}`}:${effect}`;
 
 const namesOf = (nodes: readonly NodeFacts[]): string => nodes.map(({ name }) => name).join(", ");
 
-/** A taint on no node would look like a job well done. Removing it from none is done. */
-function demandWorkers(workers: readonly NodeFacts[], spec: TaintSpec): void {
+/** Tainting zero nodes would look like success. Removing the taint from zero nodes is fine. */
+function assertHasWorkers(workers: readonly NodeFacts[], spec: TaintSpec): void {
   if (workers.length > 0 || !spec.present) return;
   throw new Refusal("there is nothing to taint", [
-    {
-      code: "WORKERS-NONE",
-      severity: "refuse",
-      subject: placeText(spec),
-      message: "has no worker of the cluster",
-      rule: `workers are nodes whose instance is in this VPC and has the tag KubernetesCluster=${spec.aws.clusterTag}`,
-      repair: "compare VPC, tag, labels and groups with the config",
-    },
+    WORKERS_NONE(placeText(spec), `has no worker with the tag KubernetesCluster=${spec.aws.clusterTag}`),
   ]);
 }
 
-/** Looked at on all nodes before the first one is changed. */
-function demandFree(workers: readonly NodeFacts[], spec: TaintSpec): void {
+/** Checks all nodes before the first one is changed. */
+function assertNoConflict(workers: readonly NodeFacts[], spec: TaintSpec): void {
   if (!spec.present) return;
   const { key, value, effect } = spec.taint;
   const findings = workers.flatMap((node) => {
-    const own = node.taints.find((one) => one.key === key && one.effect === effect);
-    return own === undefined || own.value === value ? [] : [occupiedFinding(node.name, spec, own.value)];
+    const existing = node.taints.find((one) => one.key === key && one.effect === effect);
+    return existing === undefined || existing.value === value
+      ? []
+      : [occupiedFinding(node.name, spec, existing.value)];
   });
   if (findings.length > 0)
-    throw new Refusal(`${findings.length} nodes carry another taint of this key: none was changed`, findings);
+    throw new Refusal(
+      `${findings.length} nodes have another taint with this key, so no node was changed`,
+      findings,
+    );
 }
 
 async function setAll(
@@ -191,13 +208,13 @@ async function setAll(
   spec: TaintSpec,
   nodes: readonly NodeFacts[],
   seen: Results,
-  lookMs: number,
+  pollMs: number,
 ): Promise<void> {
   const occupied: Finding[] = [];
   await sideBySide(nodes, REQUESTS_AT_ONCE, async ({ name }) => {
     throwIfStopped(context.signal);
     const set = () => setTaint(context.api, name, spec.taint, spec.present);
-    const answer = await patiently(context, set, lookMs);
+    const answer = await patiently(context, set, pollMs);
     seen.set(name, answer.result);
     if (answer.result === "changed")
       context.progress(`node/${name} ${spec.present ? "tainted" : "untainted"}`);
@@ -205,7 +222,7 @@ async function setAll(
     if (answer.result === "occupied") occupied.push(occupiedFinding(name, spec, answer.value));
   });
   if (occupied.length > 0)
-    throw new Refusal(`${occupied.length} nodes carry another taint of this key`, occupied, {
+    throw new Refusal(`${occupied.length} nodes have another taint with this key`, occupied, {
       nodes: Object.fromEntries(seen),
     });
 }
@@ -213,15 +230,15 @@ async function setAll(
 const occupiedFinding = (
   name: string,
   { taint: { key, value, effect } }: TaintSpec,
-  own: string,
-): Finding => ({
-  code: "TAINT-OCCUPIED",
-  severity: "refuse",
-  subject: `Node ${name}`,
-  message: `carries ${key}=${own}:${effect}, and cannot carry ${key}=${value}:${effect} as well`,
-  rule: "a node has one taint of a key and effect; one that somebody else has set is not overwritten",
-  repair: `find out who set it, then kubectl taint node ${name} ${key}:${effect}-; or choose another key in the config (vpc.taint)`,
-});
+  existing: string,
+): Finding =>
+  TAINT_OCCUPIED(
+    `Node ${name}`,
+    `already has ${key}=${existing}:${effect}, so it cannot get ${key}=${value}:${effect}`,
+    {
+      repair: `find out who set it, then run kubectl taint node ${name} ${key}:${effect}-; or choose another key in the config (vpc.taint)`,
+    },
+  );
 
 const readNodes = async (context: Context): Promise<NodeFacts[]> =>
   (await context.api.list<V1Node>("/api/v1/nodes")).items.map(nodeFacts);

@@ -100,7 +100,7 @@ describe("PDB-03 budgets that let a drain go on", () => {
   test("one replica with maxUnavailable 1 goes, with a warning of the gap", () => {
     const found = findings(scene(1, { maxUnavailable: 1 }));
     expect(found.map(({ code, severity }) => [code, severity])).toEqual([["PDB-GAP", "warn"]]);
-    expect(found[0]?.message).toContain("gap until a substitute is Ready");
+    expect(found[0]?.message).toContain("gap until a replacement pod is Ready");
   });
 
   test.each<[number, Partial<BudgetFacts>, string[], readonly string[]]>([

@@ -103,12 +103,12 @@ describe("PDB-06 percentages round up on both fields", () => {
   });
 
   test.each<[unknown, unknown, string]>([
-    [1, 1, "only one may be"],
+    [1, 1, "only one is allowed"],
     ["1", null, "neither a number nor a percentage"],
     ["101%", null, "neither a number nor a percentage"],
     ["12.5%", null, "neither a number nor a percentage"],
-    [-1, null, "no whole number"],
-    [1.5, null, "no whole number"],
+    [-1, null, "not a whole number"],
+    [1.5, null, "not a whole number"],
   ])("minAvailable %j with maxUnavailable %j is no budget", (minAvailable, maxUnavailable, why) => {
     const given = { minAvailable, maxUnavailable } as Pick<BudgetFacts, "minAvailable" | "maxUnavailable">;
     expect(budgetRule(given)).toMatchObject({

@@ -82,8 +82,8 @@ describe("the course of a drain", () => {
         node: "old-1",
         at: 0,
         goneAt: 1,
-        substituteMadeAt: 0,
-        substituteReadyAt: 6,
+        replacementCreatedAt: 0,
+        replacementReadyAt: 6,
         budget: "shop/web",
         waitedSeconds: 0,
       },
@@ -96,7 +96,7 @@ describe("the course of a drain", () => {
     ]);
   });
 
-  test("pods of one budget leave one after the other as substitutes get ready, and nodes follow in the order given", () => {
+  test("pods of one budget leave one after the other as replacements get ready, and nodes follow in the order given", () => {
     const web = deployment("web", 4, { nodes: ["old-2", "old-1"] });
     const given = inventory({
       pods: web.pods,
@@ -132,7 +132,7 @@ describe("the course of a drain", () => {
     ]);
   });
 
-  test("a substitute is Ready as fast as the quicker half of its workload was; one that was not Ready for a while tells nothing", () => {
+  test("a replacement is Ready as fast as the quicker half of its workload was; one that was not Ready for a while tells nothing", () => {
     const started = (name: string, times: readonly number[]) => {
       const { pods, workload } = deployment(name, times.length);
       return { workload, pods: pods.map((one, index) => ({ ...one, readyAfterSeconds: times[index] ?? 0 })) };
@@ -143,12 +143,12 @@ describe("the course of a drain", () => {
       workloads: all.map(({ workload }) => workload),
     });
     const { evictions, expectedSeconds } = forecastDrain(given, ["old-1"], settings());
-    const ready = evictions.map(({ substituteReadyAt }) => Math.round(substituteReadyAt ?? 0));
+    const ready = evictions.map(({ replacementReadyAt }) => Math.round(replacementReadyAt ?? 0));
     expect(ready.toSorted((a, b) => a - b)).toEqual([6, 22, 22, 22, 30, 44, 44]);
     expect(Math.round(expectedSeconds)).toBe(44);
   });
 
-  test("controllers make substitutes no faster than they may ask the API server", () => {
+  test("controllers make replacements no faster than they may ask the API server", () => {
     const slow = fleet(10, 30, 20, { maxUnavailable: "10%" });
     const given = { ...slow, cluster: { ...slow.cluster, controllerQps: 20 } };
     const forecast = forecastDrain(given, names(given), settings({ maxNodesAtOnce: 10 }));
@@ -156,12 +156,12 @@ describe("the course of a drain", () => {
     expect(forecast.expectedSeconds).toBeGreaterThan(100);
     expect(forecast.expectedSeconds).toBeLessThan(120);
     expect(forecast.shortestSeconds).toBe(60);
-    const made = forecast.evictions.map(({ substituteMadeAt }) => substituteMadeAt ?? 0);
+    const made = forecast.evictions.map(({ replacementCreatedAt }) => replacementCreatedAt ?? 0);
     expect(made.filter((at) => at >= 50 && at < 60).length).toBeLessThanOrEqual(56);
     expect(forecastText(forecast)[0]).toContain("(the budgets alone: 1 min)");
   });
 
-  test("a StatefulSet's substitute starts only when the old pod is gone", () => {
+  test("a StatefulSet's replacement starts only when the old pod is gone", () => {
     const pods = [0, 1].map((index) =>
       pod(`db-${index}`, { labels: { app: "db" }, controller: { kind: "StatefulSet", name: "db", uid: "" } }),
     );
@@ -171,7 +171,7 @@ describe("the course of a drain", () => {
       budgets: [withStatus(budget("db", { maxUnavailable: 1 }), 2)],
     });
     const forecast = forecastDrain(given, ["old-1"], settings({ terminationSeconds: 10 }));
-    expect(forecast.evictions.map(({ at, substituteReadyAt }) => [at, substituteReadyAt])).toEqual([
+    expect(forecast.evictions.map(({ at, replacementReadyAt }) => [at, replacementReadyAt])).toEqual([
       [0, 16],
       [16, 32],
     ]);
@@ -210,7 +210,7 @@ describe("the course of a drain", () => {
 
   test.each<[string, Partial<BudgetFacts>, string]>([
     ["never allows", { maxUnavailable: 0 }, "never allows"],
-    ["equals the replicas", { minAvailable: 2 }, "has 2 healthy pods and wants 2"],
+    ["equals the replicas", { minAvailable: 2 }, "has 2 healthy pods and needs 2"],
     ["is invalid", { minAvailable: "2" }, "neither a number"],
   ])("a budget that %s leaves the node stuck, and the nodes after it unstarted", (_name, fields, why) => {
     const web = deployment("web", 2);
@@ -228,7 +228,7 @@ describe("the course of a drain", () => {
       [null, null],
     ]);
     const text = forecastText(forecast);
-    expect(text[0]).toContain("does not end");
+    expect(text[0]).toContain("does not finish");
     expect(text).toContain("  2. old-2: 0 pods, never starts, never empty");
   });
 
@@ -359,7 +359,7 @@ describe("properties", () => {
       for (const { at } of own) {
         const out = own.filter((other) => other.at <= at).length;
         const back = own.filter(
-          (other) => other.substituteReadyAt !== null && other.substituteReadyAt <= at,
+          (other) => other.replacementReadyAt !== null && other.replacementReadyAt <= at,
         ).length;
         expect(start.currentHealthy - out + back).toBeGreaterThanOrEqual(start.desiredHealthy);
       }

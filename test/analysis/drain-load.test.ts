@@ -36,7 +36,7 @@ describe("the load that a drain adds", () => {
     });
     expect(loadText(load)).toEqual([
       "  added to 2 other nodes: 4 pods, at most 2 starting at the same time (after 0 s)",
-      "  requests there: CPU from 10 % to 35 %, memory from 10 % to 60 %",
+      "  requests on those nodes: CPU from 10 % to 35 %, memory from 10 % to 60 %",
     ]);
   });
 
@@ -62,8 +62,8 @@ describe("the load that a drain adds", () => {
           node: "old-1",
           at,
           goneAt: at,
-          substituteMadeAt: at,
-          substituteReadyAt: at + readySeconds,
+          replacementCreatedAt: at,
+          replacementReadyAt: at + readySeconds,
           budget: null,
           waitedSeconds: 0,
         }));

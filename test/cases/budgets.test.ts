@@ -83,7 +83,7 @@ describe("a drain under disruption budgets", () => {
       ask: drain,
       expect: "REJECT",
       codes: ["PDB-BLOCKS"],
-      says: [/have 3 Ready pods under this budget/, /set maxUnavailable: 1/],
+      says: [/run 3 Ready pods under this budget/, /set maxUnavailable: 1/],
     },
     {
       name: "PDB-01: a pod of a Job, which no maxUnavailable can be worked out for (Kubernetes, disruption budgets)",
@@ -267,7 +267,7 @@ describe("a drain under disruption budgets", () => {
       ask: drain,
       expect: "WARN",
       codes: ["PDB-PROTECTS-NOTHING"],
-      says: [/default\/web/, /make it in namespace shop/],
+      says: [/default\/web/, /create the budget in namespace shop/],
     },
     {
       name: "PDB-04: an empty selector, which is every pod of the namespace",

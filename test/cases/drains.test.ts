@@ -251,7 +251,7 @@ describe("webhooks whose own pods go", () => {
       expect: "PROCEED",
     },
     {
-      name: "all of one with a budget that keeps one: it answers until its substitute does",
+      name: "all of one with a budget that keeps one: it answers until its replacement does",
       files: guarded(["old-1"], webhook("pods", "Fail"), oneKept),
       ask: drain,
       expect: "PROCEED",

@@ -7,6 +7,7 @@ import type { z } from "zod";
 import { answer, Question, type Answer } from "../../analysis/check/index.ts";
 import type { RangeSettings } from "../../analysis/vpc/settings.ts";
 import { readFiles } from "../../cluster/files/index.ts";
+import { stageDeletes } from "../../plans/outline.ts";
 import { list, type Wire } from "../files/samples.ts";
 
 export type Outcome = "PROCEED" | "WARN" | "HOLD" | "REJECT";
@@ -40,7 +41,7 @@ export function answerTo({ files, ranges, ask }: Pick<Case, "ask" | "files" | "r
     { complete: true, now: NOW },
   );
   expect(problems).toEqual([]);
-  return answer(ranges === undefined ? world : { ...world, ranges }, Question.parse(ask));
+  return answer(ranges === undefined ? world : { ...world, ranges }, Question.parse(ask), stageDeletes);
 }
 
 export function outcomeOf({ findings }: Pick<Answer, "findings">): Outcome {
@@ -61,7 +62,7 @@ export function judged(cases: readonly Case[]): void {
     const text = worst
       .map(({ subject, message, rule, repair }) => [subject, message, rule, repair].join(" "))
       .join("\n");
-    for (const said of one.says ?? []) expect(text).toMatch(said);
+    for (const said of one.says ?? []) expect.soft(text).toMatch(said);
     if (one.saysNot !== undefined) expect(text).not.toMatch(one.saysNot);
   });
 }

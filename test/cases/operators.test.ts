@@ -71,7 +71,7 @@ describe("a budget that its operator looks after", () => {
       ask,
       expect: "WARN",
       codes: ["PDB-OPERATOR"],
-      says: [/moves the machine live/],
+      says: [/live-migrates the virtual machine/],
     },
     {
       name: "PDB-01: one pod of each that no operator moves",

@@ -119,7 +119,7 @@ describe("what finds no place", () => {
       ask: drain,
       expect: "HOLD",
       codes: ["DRAIN-NO-ROOM"],
-      says: [/3 port 443 of the node taken/],
+      says: [/3 host port 443 in use/],
     },
     {
       name: "the same port of another protocol",
@@ -197,7 +197,7 @@ describe("nodes that are left, and take no pods yet", () => {
       ask: drain,
       expect: "REJECT",
       codes: ["DRAIN-NOWHERE"],
-      says: [/uncordon one/],
+      says: [/uncordon such a node/],
     },
   ]);
 });

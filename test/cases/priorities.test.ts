@@ -36,7 +36,7 @@ describe("a drain that moves pods of several priorities", () => {
       ask,
       expect: "WARN",
       codes: ["POD-PREEMPTS"],
-      says: [/pod shop\/orders-x1 finds room on new-1 only when shop\/batch-x1 goes/, /1000 against 0/],
+      says: [/pod shop\/orders-x1 fits on new-1 only by preempting shop\/batch-x1 \(/, /1000 against 0/],
     },
     {
       name: "the same, and there is no other place for it",
@@ -44,7 +44,7 @@ describe("a drain that moves pods of several priorities", () => {
       ask,
       expect: "HOLD",
       codes: ["DRAIN-NO-ROOM"],
-      says: [/pod shop\/batch-x1 .*has to make room for shop\/orders-x1/],
+      says: [/pod shop\/batch-x1 .*is preempted by shop\/orders-x1/],
     },
     {
       name: "one that never makes others go waits itself",
@@ -75,7 +75,7 @@ describe("a drain that moves pods of several priorities", () => {
       ask,
       expect: "HOLD",
       codes: ["POD-PREEMPTS"],
-      says: [/budget shop\/batch would not let shop\/batch-x1 go/],
+      says: [/budget shop\/batch would not allow evicting shop\/batch-x1/],
     },
     {
       name: "and is kept where there is one",
@@ -88,7 +88,7 @@ describe("a drain that moves pods of several priorities", () => {
       ask,
       expect: "WARN",
       codes: ["POD-PREEMPTS"],
-      says: [/only when shop\/reports-x1 goes/],
+      says: [/only by preempting shop\/reports-x1 \(/],
     },
     {
       name: "a pod that nobody brings back",

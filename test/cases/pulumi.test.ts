@@ -7,7 +7,8 @@ import { reviewEvents } from "../../analysis/engine/review.ts";
 import { blocks } from "../../analysis/finding.ts";
 import { openCluster, unreachable } from "../../cluster/connect.ts";
 import { readInventory } from "../../cluster/inventory.ts";
-import { pendingFindings } from "../../plans/pending.ts";
+import { stageDeletes } from "../../plans/outline.ts";
+import { readStackState } from "../../plans/pending.ts";
 import type { ResourceView } from "../../policies/view.ts";
 import { reports, undecided } from "../policies/judge.ts";
 import { resource, UNKNOWN, urn } from "../policies/program.ts";
@@ -226,7 +227,10 @@ describe("steps, as the preview's event log has them", () => {
   });
   const END = { summaryEvent: { resourceChanges: {} } };
   const outcome = (...events: readonly object[]): Outcome => {
-    const { findings } = reviewEvents([...events, END].map((one) => JSON.stringify(one)).join("\n"));
+    const { findings } = reviewEvents(
+      [...events, END].map((one) => JSON.stringify(one)).join("\n"),
+      stageDeletes,
+    );
     return findings.some(blocks) ? "REJECT" : findings.length > 0 ? "WARN" : "PROCEED";
   };
   const BALANCER = "aws:lb/loadBalancer:LoadBalancer";
@@ -394,7 +398,7 @@ describe("state, as `pulumi stack export` has it", () => {
     ["aws:lb/loadBalancer:LoadBalancer", "updating", "PROCEED"],
   ])("PUL-11: %s, %s: %s", async (type, operation, outcome) => {
     const engine = { exported: () => Promise.resolve(exported(type, operation)) };
-    const found = await pendingFindings(engine, "prod");
+    const found = (await readStackState(engine, "prod")).findings;
     expect(found.some(({ severity }) => severity === "hold") ? "HOLD" : "PROCEED").toBe(outcome);
   });
 });

@@ -114,7 +114,7 @@ describe("records in a preview", () => {
         set("api.k8s.example", "TXT", 60, "x"),
         set("api.k8s.example", "A", 60, "10.0.0.7"),
       ),
-      says: [/beside TXT$|beside TXT /],
+      says: [/next to records of type TXT /],
     },
     changed(
       "DNS-02: a shorter TTL before the switch",

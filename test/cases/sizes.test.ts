@@ -51,7 +51,7 @@ describe("an Auto Scaling group that began with 3 instances, and may have 30", (
       /from 20 to 10 instances/,
       update(10, { desiredCapacity: 20 }, unsized),
     ),
-    case_("may have 10, and nothing says how many it has", /nothing says how many/, update(10)),
+    case_("may have 10, and nothing says how many it has", /current size is unknown/, update(10)),
     case_("may have 25, and has 20", null, update(25, { desiredCapacity: 3 }), live(20)),
     case_("may have 40, and nothing says how many it has", null, update(40)),
     case_("has 20, and keeps them with `ignoreChanges`", null, {

@@ -122,8 +122,8 @@ describe("volumes that are bound to a place", () => {
       ask: { ...drain, nodes: ["old-a"] },
       expect: "WARN",
       codes: ["DRAIN-SINGLE"],
-      says: [/is no copy/],
-      saysNot: /raise its replicas/,
+      says: [/is not a copy/],
+      saysNot: /raise .*replicas/,
     },
     {
       name: "STO-01: a volume of two zones, of which one is left",
@@ -190,7 +190,7 @@ describe("a node that takes so many volumes", () => {
       ask,
       expect: "HOLD",
       codes: ["DRAIN-NO-ROOM"],
-      says: [/room for 1 volumes of ebs\.csi\.aws\.com only/],
+      says: [/limited to 1 volumes of ebs\.csi\.aws\.com/],
     },
     { name: "and has room for one", files: limited(2), ask, expect: "PROCEED" },
     { name: "and has this very volume", files: limited(2, ["old-a", "new-a"]), ask, expect: "PROCEED" },
@@ -318,7 +318,7 @@ describe("claims that go, and come back", () => {
       files: files(volume("pv-a", "data-db-0", {}, "Released"), volume("pv-b", "data-db-0", {}, "Released")),
       ask: again,
       expect: "WARN",
-      says: [/of the 2 volumes that remember it, for the one with the data alone/],
+      says: [/2 volumes refer to this claim; only for the one with the data/],
     },
     {
       name: "STO-04: made again, the UID taken away",

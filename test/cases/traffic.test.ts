@@ -133,7 +133,7 @@ describe("an instance that a load balancer knows", () => {
       ask,
       expect: "HOLD",
       codes: ["TARGET-REGISTERED", "TARGET-NONE-HEALTHY"],
-      says: [/register instances that stay first/],
+      says: [/register the remaining instances first/],
     },
     {
       name: "LBD-01: the same for targets of another cluster",
@@ -174,7 +174,7 @@ describe("a Service that only nodes with its pods answer for", () => {
       ask,
       expect: "REJECT",
       codes: ["LOCAL-LAST"],
-      says: [/Ready pod on the nodes that stay first/],
+      says: [/first run a Ready pod on the remaining nodes/],
     },
     {
       name: "LBD-02: a pod on a new node that is not Ready yet",

@@ -1,6 +1,6 @@
 /** What the tests of drains share. */
 import { readFileSync } from "node:fs";
-import { Refusal } from "../../commands/runtime/context.ts";
+import { Refusal, type Context } from "../../commands/runtime/context.ts";
 import type { DrainSpec } from "../../commands/drain/index.ts";
 import type { Entry } from "../../commands/runtime/journal.ts";
 import { FakeCluster } from "../cluster/fake-cluster.ts";
@@ -22,6 +22,12 @@ export async function cluster(): Promise<FakeCluster> {
   for (const name of ["old-1", "old-2", "old-3", "new-1"]) fake.node(name);
   return fake;
 }
+
+/** The clock jumps past every timeout once `due` is true, so the test does not depend on the machine's speed. */
+export const timesOutWhen = (context: Context, due: () => boolean): Context => ({
+  ...context,
+  now: () => new Date(Date.now() + (due() ? 3_600_000 : 0)),
+});
 
 export async function refusal(promise: Promise<unknown>): Promise<Refusal> {
   const error: unknown = await promise.then(

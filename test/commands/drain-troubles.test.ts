@@ -5,7 +5,7 @@ import { Interrupted } from "../../cluster/interrupt.ts";
 import { PODS } from "../cluster/fake-cluster.ts";
 import { failure, withCertificates } from "../cluster/fake-server.ts";
 import { testContext } from "./context.ts";
-import { cluster, journal, refusal, spec, times } from "./drain-kit.ts";
+import { cluster, journal, refusal, spec, times, timesOutWhen } from "./drain-kit.ts";
 
 withCertificates();
 
@@ -80,12 +80,11 @@ describe.concurrent("a drain that is refused", () => {
     const fake = await cluster();
     fake.workload("web", 3, ["old-1", "new-1", "new-1"], 2);
     fake.pod("web-1", "new-1", { ready: false });
-    const refused = await refusal(
-      drainNodes(testContext(fake.server.api), spec(["old-1"], { timeoutSeconds: 3 })),
-    );
-    expect(refused.message).toBe("the drain did not end");
+    const context = timesOutWhen(testContext(fake.server.api), () => fake.cordoned().length > 0);
+    const refused = await refusal(drainNodes(context, spec(["old-1"])));
+    expect(refused.message).toBe("the drain did not finish");
     const text = refused.findings.map((one) => `${one.subject} ${one.message}`).join("\n");
-    expect(text).toContain("the time limit is over; 1 pods are left");
+    expect(text).toContain("the drain timed out; 1 pods are left");
     expect(text).toContain("shop/web-0");
     expect(text).toContain("web-pdb");
     expect(fake.cordoned()).toEqual(["old-1"]);
@@ -95,9 +94,8 @@ describe.concurrent("a drain that is refused", () => {
     const fake = await cluster();
     fake.workload("web", 1, ["old-1"], null);
     fake.timing = { endMs: 60_000, readyMs: null };
-    const refused = await refusal(
-      drainNodes(testContext(fake.server.api), spec(["old-1"], { timeoutSeconds: 3 })),
-    );
+    const context = timesOutWhen(testContext(fake.server.api), () => fake.evicted.length > 0);
+    const refused = await refusal(drainNodes(context, spec(["old-1"])));
     expect(refused.findings.map((one) => one.message).join()).toContain("shop/web-0 is still on it");
     expect(fake.evicted).toEqual(["web-0"]);
   });
@@ -108,9 +106,10 @@ describe.concurrent("a drain that is stopped and run again", () => {
     fake.workload("web", 3, ["old-1", "new-1", "new-1"], 2);
     fake.pod("web-1", "new-1", { ready: false });
     const context = testContext(fake.server.api);
-    setTimeout(() => {
-      context.stop("stopped by SIGTERM");
-    }, 100);
+    fake.onRequest = ({ method }) => {
+      if (method === "PATCH") context.stop("stopped by SIGTERM");
+      return undefined;
+    };
     const error = await drainNodes(context, spec(["old-1"])).catch((reason: unknown) => reason);
     expect(error).toBeInstanceOf(Interrupted);
     expect((error as Error).message).toContain("stopped by SIGTERM");
@@ -122,10 +121,7 @@ describe.concurrent("a drain that is stopped and run again", () => {
     fake.timing = { endMs: 400, readyMs: 20 };
     const first = testContext(fake.server.api);
     fake.onEviction = () => {
-      if (fake.evicted.length === 1)
-        setTimeout(() => {
-          first.stop("killed");
-        }, 50);
+      if (fake.evicted.length === 1) first.stop("killed");
       return undefined;
     };
     await expect(drainNodes(first, spec(["old-1"]))).rejects.toBeInstanceOf(Interrupted);

@@ -28,10 +28,10 @@ describe.concurrent("a drain of workers that is refused", () => {
     [
       "a group could not get small enough",
       ({ aws }: World) => void aws.group("old-a", { min: 1 }),
-      "wants 2 instances and at least 1: 2 of them cannot be ended",
+      "has desired capacity 2 and minimum size 1, so it cannot terminate 2 instances",
     ],
     [
-      "the new place has no room",
+      "the new VPC has no room",
       ({ fake }: World) => {
         for (const name of ["new-1", "new-2"])
           fake.put(NODES, {
@@ -39,7 +39,7 @@ describe.concurrent("a drain of workers that is refused", () => {
             spec: { ...fake.find(NODES, name)?.spec, unschedulable: true },
           });
       },
-      "finds no place on the workers in VPC new",
+      "cannot be scheduled on the workers in VPC new",
     ],
   ])("changes nothing where %s", async (_, spoil, message) => {
     const here = await world();

@@ -26,7 +26,7 @@ describe.concurrent("the workers of a VPC", () => {
     expect(aws.hurt).toEqual([]);
     expect(fake.all(NODES).map((node) => node.metadata?.name)).toEqual(["new-1", "new-2"]);
     expect([aws.group("old-a").desired, aws.group("new-a").desired]).toEqual([0, 2]);
-    expect(outcome.summary).toContain("3 workers in VPC old drained: 6 evictions, 3 instances ended");
+    expect(outcome.summary).toContain("3 workers in VPC old drained: 6 evictions, 3 instances terminated");
   });
 
   it("are all cordoned before the first eviction, so that each pod moves once", async () => {
@@ -190,7 +190,7 @@ describe.concurrent("an instance is not ended", () => {
     const outcome = await drainOld(drainContext(here), here);
     expect(here.fake.evicted).toEqual(["web-0"]);
     expect(here.aws.log).not.toContain("terminate i-pet");
-    expect(outcome.summary).toContain("to be ended by hand: pet");
+    expect(outcome.summary).toContain("terminate by hand: pet");
   });
 });
 

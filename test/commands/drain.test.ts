@@ -1,12 +1,12 @@
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { drainNodes, drain } from "../../commands/drain/index.ts";
 import { PODS } from "../cluster/fake-cluster.ts";
 import type { Wire } from "../cluster/wire.ts";
 import { failure, withCertificates } from "../cluster/fake-server.ts";
 import { testContext } from "./context.ts";
-import { cluster, journal, refusal, spec, times } from "./drain-kit.ts";
+import { cluster, journal, refusal, spec, times, timesOutWhen } from "./drain-kit.ts";
 
 withCertificates();
 
@@ -64,7 +64,7 @@ describe.concurrent("a drain", () => {
     fake.timing = { endMs: 40, readyMs: 60 };
     const pace = { terminationSeconds: 0.04, readySeconds: 0.06 };
     const { comparison } = await drainNodes(testContext(fake.server.api), spec(["old-1"], pace));
-    // One at a time, each substitute made at once: five are waited for, then the sixth pod ends.
+    // One at a time, each replacement made at once: five are waited for, then the sixth pod ends.
     expect(comparison?.foreseenSeconds).toBeCloseTo(5 * 0.06 + 0.04, 5);
     expect(comparison?.ratio).toBeGreaterThan(0.8);
   });
@@ -84,7 +84,7 @@ describe.concurrent("a drain", () => {
     expect(fake.evicted).toHaveLength(9);
   });
 
-  it("lets half of a workload without a budget stay until substitutes are Ready", async () => {
+  it("lets half of a workload without a budget stay until replacements are Ready", async () => {
     const fake = await cluster();
     fake.workload("web", 4, ["old-1", "old-2", "old-3"], null);
     fake.timing = { endMs: 20, readyMs: 400 };
@@ -105,13 +105,12 @@ describe.concurrent("a drain", () => {
     expect(least).toBe(2);
   });
 
-  it("says for whose substitutes it waited in vain", async () => {
+  it("says for whose replacements it waited in vain", async () => {
     const fake = await cluster();
     fake.workload("web", 2, ["old-1"], null);
     fake.timing = { endMs: 20, readyMs: 60_000 };
-    const { findings } = await refusal(
-      drainNodes(testContext(fake.server.api), spec(["old-1"], { timeoutSeconds: 1 })),
-    );
+    const context = timesOutWhen(testContext(fake.server.api), () => fake.all(PODS).length < 2);
+    const { findings } = await refusal(drainNodes(context, spec(["old-1"])));
     expect(findings).toContainEqual(
       expect.objectContaining({
         code: "DRAIN-SUBSTITUTES",
@@ -138,13 +137,15 @@ describe.concurrent("a drain", () => {
   it("works on several nodes side by side where it may", async () => {
     const fake = await cluster();
     for (const node of ["old-1", "old-2", "old-3"]) fake.workload(`of-${node}`, 1, [node], null);
-    fake.timing = { endMs: 300, readyMs: 20 };
-    const report = await drainNodes(
+    fake.timing = { endMs: 60_000, readyMs: null };
+    const draining = drainNodes(
       testContext(fake.server.api),
       spec(["old-1", "old-2", "old-3"], { maxNodesAtOnce: 3 }),
     );
-    const events = journal(report.journal).map((entry) => entry.event);
-    expect(events.indexOf("gone")).toBeGreaterThan(events.lastIndexOf("accepted"));
+    // No pod terminates until all three are evicted.
+    await vi.waitUntil(() => fake.evicted.length === 3, 20_000);
+    for (const pod of fake.all(PODS)) fake.remove(PODS, pod);
+    expect((await draining).evicted).toBe(3);
   });
 
   it("waits for a budget that lets go later, without a request meanwhile, and goes on with the event", async () => {
@@ -228,12 +229,15 @@ describe.concurrent("a drain", () => {
     const fake = await cluster();
     const pod = fake.pod("web-0", "old-1");
     fake.put(PODS, { ...pod, metadata: { ...pod.metadata, deletionTimestamp: new Date().toISOString() } });
-    fake.after(300, () => {
-      fake.remove(PODS, pod);
-    });
-    const before = performance.now();
+    fake.onRequest = ({ method }) => {
+      if (method === "PATCH")
+        fake.after(200, () => {
+          fake.remove(PODS, pod);
+        });
+      return undefined;
+    };
     await drainNodes(testContext(fake.server.api), spec(["old-1"]));
-    expect(performance.now() - before).toBeGreaterThan(250);
+    expect(fake.all(PODS)).toEqual([]);
     expect(fake.evictionRequests()).toEqual([]);
   });
 
@@ -250,7 +254,7 @@ describe.concurrent("a drain", () => {
 });
 
 describe.concurrent("the command", () => {
-  it("writes drain.txt, and after-drain.txt once the substitutes are Ready", async () => {
+  it("writes drain.txt, and after-drain.txt once the replacements are Ready", async () => {
     const fake = await cluster();
     fake.workload("web", 3, ["old-1", "old-2", "old-3"], 2);
     const context = testContext(fake.server.api);

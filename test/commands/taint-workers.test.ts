@@ -15,7 +15,7 @@ withCertificates();
 
 const TAINT = { key: "migration", value: "migration", effect: "NoSchedule" };
 const GPU = { key: "gpu", value: "true", effect: "NoSchedule" };
-const TIMING = { lookMs: 5, joinMs: 60_000 };
+const TIMING = { pollMs: 5, joinMs: 60_000 };
 
 const spec = (more: Partial<TaintSpec> = {}): TaintSpec => ({
   aws: ACCESS,
@@ -47,7 +47,7 @@ describe.concurrent("the migration taint", () => {
       "new-2": [],
     });
     expect(outcome.summary).toBe(
-      "migration=migration:NoSchedule on 3 workers in VPC old: 3 changed, 0 were so already",
+      "migration=migration:NoSchedule on 3 workers in VPC old: 3 changed, 0 unchanged",
     );
   });
 
@@ -86,7 +86,7 @@ describe.concurrent("the migration taint", () => {
     here.aws.worker("broken", "old", { joined: false });
     here.aws.worker("bastion", "old", { joined: false, group: null });
     const outcome = await run(here, {}, { ...TIMING, joinMs: 20 });
-    expect(outcome.summary).toMatch(/no nodes yet, and not looked after: i-broken$/);
+    expect(outcome.summary).toMatch(/skipped because they have not joined: i-broken$/);
   });
 
   it("does not take the place of one that somebody else has set: no node is changed", async () => {
