@@ -1,19 +1,21 @@
 /**
- * Entry of every command resource: one JSON document on standard input, progress for people on standard error, one
- * line of JSON on standard output, evidence in a file. Exit status 0 means done; 1 refused or failed; 75 interrupted
- * (run again to go on).
+ * The entry point of every command resource. It reads one JSON document from stdin, and writes progress to stderr, one
+ * line of JSON to stdout and evidence to a file. Exit status: 0 done, 1 refused or failed, 75 interrupted (run it
+ * again to resume).
  */
 import { text as readText } from "node:stream/consumers";
+import { DocumentSchema, type CommandDocument } from "../analysis/documents/command.ts";
 import { describe, type Finding } from "../analysis/finding.ts";
+import { parseJson } from "../analysis/support/json.ts";
+import { errorText } from "../analysis/support/text.ts";
 import { ConnectError, openCluster, unreachable } from "../cluster/connect.ts";
+import { Interrupted } from "../cluster/interrupt.ts";
+import { awayFor } from "../cluster/patience.ts";
 import { parseStrict } from "../config/problems.ts";
 import { COMMANDS } from "./registry.ts";
-import { Interrupted } from "../cluster/interrupt.ts";
 import { Refusal } from "./runtime/context.ts";
-import { DocumentSchema, type CommandDocument } from "../analysis/documents/command.ts";
 import { writeEvidence, type EvidenceBody } from "./runtime/evidence.ts";
 import { run } from "./runtime/run.ts";
-import { awayFor } from "../cluster/patience.ts";
 import { stopSignal } from "./runtime/stop.ts";
 
 const EXIT = { done: 0, refused: 1, failed: 1, interrupted: 75 } as const;
@@ -44,7 +46,7 @@ async function main(): Promise<number> {
     facts = outcome.facts ?? {};
     body = { verdict: "done", summary: outcome.summary, findings: [], seen: { ...outcome.seen, facts } };
   } catch (error) {
-    body = asBody(error);
+    body = failureBody(error);
   }
   const evidence = await writeEvidence(document, { ...body, artefacts, startedAt, finishedAt: new Date() });
   if (body.verdict === "done") {
@@ -58,20 +60,14 @@ async function main(): Promise<number> {
 }
 
 function readDocument(text: string): CommandDocument {
-  const parsed = parseStrict(DocumentSchema, parseJson(text), "document");
+  const json = parseJson(text);
+  if (!json.ok) throw new Error(`standard input is not valid JSON: ${json.why}`);
+  const parsed = parseStrict(DocumentSchema, json.value, "document");
   if (!parsed.ok) throw new Error(parsed.problems.map(describe).join("\n"));
   return parsed.value;
 }
 
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text) as unknown;
-  } catch (error) {
-    throw new Error(`standard input is no JSON document: ${(error as Error).message}`, { cause: error });
-  }
-}
-
-function asBody(error: unknown): Body {
+function failureBody(error: unknown): Body {
   if (error instanceof Refusal) {
     return { verdict: "refused", summary: error.message, findings: error.findings, seen: error.seen };
   }
@@ -81,19 +77,14 @@ function asBody(error: unknown): Body {
     error instanceof ConnectError ? error.finding : (unreachable(error) ?? awayFor(error));
   if (known !== undefined) return { verdict: "refused", summary: known.message, findings: [known], seen: {} };
   const detail = error instanceof Error ? (error.stack ?? error.message) : String(error);
-  return {
-    verdict: "failed",
-    summary: error instanceof Error ? error.message : String(error),
-    findings: [],
-    seen: { detail },
-  };
+  return { verdict: "failed", summary: errorText(error), findings: [], seen: { detail } };
 }
 
 try {
   process.exitCode = await main();
 } catch (error) {
-  progress(error instanceof Error ? error.message : String(error));
+  progress(errorText(error));
   process.exitCode = 1;
 }
-// Watches and renewals may still hold the event loop; the work is done and its evidence written.
+// Watches and Lease renewals may still keep the event loop alive.
 process.exit();

@@ -1,6 +1,6 @@
 /**
- * The one JSON document that a command gets on its standard input. Program and policies write and read it too, so its
- * shape lives here and imports nothing that does I/O.
+ * The JSON document that a command reads from stdin. The program writes it and policies read it, so its schema imports
+ * nothing that does I/O.
  */
 import { z } from "zod";
 
@@ -8,42 +8,42 @@ import { z } from "zod";
 export const INPUT_VARIABLE = "CLUSTER_MIGRATION_INPUT";
 
 export const DocumentSchema = z.strictObject({
-  /** Which command of the registry runs. */
+  /** The command's name in the registry. */
   command: z.string(),
-  /** `organization/project/stack`: who is at work here. */
+  /** `organization/project/stack` */
   stack: z.string(),
   plan: z.string(),
   stage: z.string(),
-  /** Cannot be undone: the policy pack demands a fresh verified snapshot before it. */
+  /** The command cannot be undone, so the policy pack requires a fresh, verified snapshot before it. */
   irreversible: z.boolean(),
   /**
-   * The stage was applied by an earlier `up`: its commands stay in the program as history, and the engine never runs
-   * them again. Should one run all the same (its state was lost), it refuses.
+   * An earlier `up` applied the stage. Its commands stay declared, but the engine never runs them again. If one runs
+   * anyway because its state was lost, it refuses.
    */
   history: z.boolean(),
   cluster: z.strictObject({ kubeconfig: z.string(), context: z.string() }),
-  /** What was reviewed; read again before anything changes. Null parts are not bound yet. */
+  /** The identities that were reviewed. They are read again before any change. Null means not bound yet. */
   bound: z.strictObject({
     clusterUid: z.string().nullable(),
-    /** Node name to UID, of the nodes this command touches. */
+    /** Maps the name of each node that the command touches to its UID. */
     nodes: z.record(z.string(), z.string()),
     /**
-     * Node name to `spec.providerID`, where a cloud has set it. A new machine that takes over the name of one that has just
-     * ended may go on with its Node, UID and all.
+     * Maps node names to `spec.providerID`, if a cloud has set it. A new instance that reuses the name of a terminated
+     * one can take over its Node, including the UID.
      */
     instances: z.record(z.string(), z.string()).optional(),
-    /** Of a command that cannot be undone: the only way back is a snapshot of this etcd. Ids in hexadecimal. */
+    /** Set for irreversible commands, which only a snapshot of this etcd can undo. The IDs are hexadecimal. */
     etcd: z.strictObject({ clusterId: z.string(), members: z.array(z.string()) }).optional(),
   }),
-  /** Folder of artefacts; evidence goes to `evidence/` below it. */
+  /** The folder for artefacts. Evidence goes into its `evidence/` subfolder. */
   out: z.string(),
-  /** The command's own settings; its schema is the command's. */
+  /** The command's settings. Each command has its own schema for them. */
   spec: z.record(z.string(), z.unknown()),
 });
 
 export type CommandDocument = z.output<typeof DocumentSchema>;
 
-/** What a command prints on its standard output when it is done: one line of JSON. */
+/** The line of JSON that a successful command prints on stdout. */
 export interface CommandResult {
   readonly summary: string;
   readonly evidence: { readonly file: string; readonly sha256: string; readonly finishedAt: string };

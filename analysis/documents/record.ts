@@ -1,4 +1,4 @@
-/** The record of the stage last begun: a ConfigMap in kube-system, one a cluster. */
+/** The record of the last stage that was started. Each cluster has one, as a ConfigMap in kube-system. */
 import { z } from "zod";
 
 export const RECORD = { namespace: "kube-system", name: "cluster-migration", key: "record" } as const;
@@ -7,14 +7,14 @@ export const StageRecord = z.strictObject({
   /** `organization/project/stack` that works on this cluster. */
   stack: z.string(),
   plan: z.string(),
-  /** Stage last begun. */
+  /** The last stage that was started. */
   stage: z.string(),
   came: z.enum(["forward", "back"]),
-  /** On the way back: the stages undone, in that order. */
+  /** When going back, the stages that are undone, in that order. */
   undone: z.array(z.string()),
-  /** Counts every `up` that began work; commands of the stage run again when it changes. */
+  /** Counts every `up` that started work. The stage's commands run again when it changes. */
   attempt: z.number().int(),
-  /** First attempt at this stage: ties together what was done before and after an interruption. */
+  /** The first attempt at this stage. It links the work done before and after an interruption. */
   since: z.number().int(),
 });
 export type StageRecord = z.output<typeof StageRecord>;

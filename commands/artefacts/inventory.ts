@@ -1,12 +1,13 @@
-/** U1: what runs here, read from the live cluster. */
+/** Records the versions that run in the live cluster (U1). */
 import { z } from "zod";
 import { readInventory } from "../../cluster/inventory.ts";
-import { defineCommand } from "../runtime/context.ts";
 import { patiently } from "../../cluster/patience.ts";
+import { defineCommand } from "../runtime/context.ts";
 
 export const inventory = defineCommand({
+  name: "inventory",
+  effect: "looks",
   spec: z.strictObject({}),
-  mutates: false,
   run: async (context) => {
     const live = await patiently(context, () => readInventory(context.api));
     const versions = {

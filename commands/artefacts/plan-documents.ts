@@ -1,11 +1,11 @@
-/** U6 to U8: the skew answers, the runbook and the rollout, written for this cluster. */
+/** Writes the skew answers, the runbook and the rollout plan for this cluster (U6 to U8). */
 import { z } from "zod";
 import { renderRunbook } from "../../analysis/artefacts/runbook.ts";
 import { readInventory } from "../../cluster/inventory.ts";
 import { answerTemplate } from "../../config/skew-template.ts";
 import { stringify as toYaml } from "yaml";
-import { defineCommand, Refusal } from "../runtime/context.ts";
 import { patiently } from "../../cluster/patience.ts";
+import { defineCommand, Refusal } from "../runtime/context.ts";
 
 const Spec = z.strictObject({
   target: z.string(),
@@ -19,8 +19,9 @@ const Spec = z.strictObject({
 });
 
 export const planDocuments = defineCommand({
+  name: "plan-documents",
+  effect: "records",
   spec: Spec,
-  mutates: false,
   run: async (context, spec) => {
     const live = await patiently(context, () => readInventory(context.api));
     const answered = answerTemplate(spec.skewTemplate, live.cluster.serverVersion);
@@ -36,7 +37,7 @@ export const planDocuments = defineCommand({
       etcdEndpoints: spec.etcdEndpoint,
     });
     const files = [
-      // Quotes around every version: a reader that parses 1.30 as a number would lose its zero.
+      // Quote every version, because a parser that reads 1.30 as a number drops the zero.
       await context.artefact(
         "skew.yaml",
         toYaml(answered.document, { defaultStringType: "QUOTE_DOUBLE", defaultKeyType: "PLAIN" }),

@@ -1,52 +1,49 @@
 /**
- * After records were changed, or while somebody changes them elsewhere: waits until every resolver leads these names to this address, and
- * the old answer's time to live has passed since.
+ * Waits until every resolver returns this address for these names, and then for the old TTL. The records may have been
+ * changed already, or the user may change them during the wait.
  */
 import { z } from "zod";
+import type { DnsAnswer } from "../../analysis/aws.ts";
 import { judge } from "../../analysis/conditions/index.ts";
+import { NAME_ELSEWHERE } from "../../analysis/conditions/server/machines.ts";
 import { NO_INVENTORY } from "../../analysis/world.ts";
 import { askDns, DnsAccess } from "../../cluster/dns.ts";
 import { defineCommand, Refusal } from "../runtime/context.ts";
-import { holdsSteadily } from "../runtime/steady.ts";
-import { SteadySpec } from "../../analysis/documents/steady.ts";
-import { TtlClock } from "./ttl-clock.ts";
+import { TtlSpec, waitOutTtl } from "./ttl-clock.ts";
 
 const Spec = z.strictObject({
   dns: DnsAccess,
   names: z.array(z.string()).min(1),
   address: z.string(),
-  /** Of the records as they were. */
-  previousTtlSeconds: z.number().nonnegative(),
-  /** The records are changed by people: told when it begins. */
+  /** The user changes the records, so the command starts by printing them. */
   byHand: z.boolean(),
-  since: z.number().int(),
-  /** Its time limit begins after the TTL. */
-  steady: SteadySpec,
+  ...TtlSpec.shape,
 });
 
 export const settleNames = defineCommand({
+  name: "settle-names",
+  effect: "records",
   spec: Spec,
-  mutates: false,
   run: async (context, spec) => {
     if (spec.byHand) for (const name of spec.names) context.progress(`change now: ${name} A ${spec.address}`);
     const change = { names: spec.names, target: spec.address };
-    const clock = await TtlClock.open(context, `names-${spec.since}`, change, spec.previousTtlSeconds);
-    const limits = { ...spec.steady, timeoutSeconds: spec.steady.timeoutSeconds + spec.previousTtlSeconds };
-    let answers: Awaited<ReturnType<typeof askDns>> = [];
-    const { findings, looks } = await holdsSteadily(context, limits, async () => {
+    let answers: readonly DnsAnswer[] = [];
+    const { findings, looks } = await waitOutTtl(context, spec, "names", change, async () => {
       answers = await askDns(spec.dns, context.signal);
       const wrong = judge(
         { inventory: NO_INVENTORY, dns: answers },
         { condition: "names-lead-to", with: { names: [...spec.names], address: spec.address } },
       );
+      if (wrong.length === 0) return { findings: [], pointsTo: "new" };
       // A resolver that fails to answer hands out no old address, so it does not reset the clock.
-      if (wrong.some(({ code }) => code === "NAME-ELSEWHERE")) await clock.reset();
-      return wrong.length > 0 ? wrong : await clock.remaining();
+      const stale = wrong.some(({ code }) => code === NAME_ELSEWHERE.code);
+      return { findings: wrong, pointsTo: stale ? "old" : "unknown" };
     });
     const seen = { names: spec.names, address: spec.address, looks, answers };
-    if (findings.length > 0) throw new Refusal(`not everybody is led to ${spec.address} yet`, findings, seen);
+    if (findings.length > 0)
+      throw new Refusal(`not all clients are sent to ${spec.address} yet`, findings, seen);
     return {
-      summary: `${spec.names.join(", ")} lead to ${spec.address} everywhere, the old TTL has passed`,
+      summary: `${spec.names.join(", ")} point to ${spec.address} everywhere, and the old TTL has passed`,
       seen,
     };
   },

@@ -2,9 +2,28 @@
 import { readFile, rm } from "node:fs/promises";
 import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
-import { hold, type Finding } from "../../analysis/finding.ts";
+import { SteadySpec } from "../../analysis/documents/steady.ts";
+import { defineRule, type Finding } from "../../analysis/finding.ts";
 import type { Context } from "../runtime/context.ts";
 import { writeWhole } from "../runtime/files.ts";
+import { holdsSteadily, type SteadyResult } from "../runtime/steady.ts";
+
+const DNS_TTL = defineRule({
+  code: "DNS-TTL",
+  severity: "hold",
+  rule: "a resolver may cache the old answer for a whole TTL after the record changes",
+  repair: "wait until the TTL has passed",
+});
+
+/** The part of a spec that both DNS commands share. */
+export const TtlSpec = z.strictObject({
+  /** The TTL of the old records. A resolver may return the old answer for this long. */
+  previousTtlSeconds: z.number().nonnegative(),
+  /** Its time limit is added to the TTL. */
+  steady: SteadySpec,
+  /** The first attempt at the stage. A resumed run continues the same clock. */
+  since: z.number().int(),
+});
 
 interface Change {
   readonly zoneId?: string;
@@ -12,60 +31,47 @@ interface Change {
   readonly target: string;
 }
 
+interface Observation {
+  readonly findings: readonly Finding[];
+  /** `new` starts the clock. `old` resets it, because a client may now cache the old answer for a whole TTL. */
+  readonly pointsTo: "new" | "old" | "unknown";
+}
+
 const Mark = z.looseObject({ seenAt: z.iso.datetime() });
 
-export class TtlClock {
-  readonly #context: Context;
-  readonly #file: string;
-  readonly #change: Change;
-  readonly #ttlSeconds: number;
-  #seenAt: Date | null = null;
-
-  private constructor(context: Context, file: string, change: Change, ttlSeconds: number) {
-    this.#context = context;
-    this.#file = file;
-    this.#change = change;
-    this.#ttlSeconds = ttlSeconds;
-  }
-
-  /** @param name  the same for all attempts at one change */
-  static async open(context: Context, name: string, change: Change, ttlSeconds: number): Promise<TtlClock> {
-    const file = await context.path("evidence", context.document.stage, `${name}.mark`);
-    const clock = new TtlClock(context, file, change, ttlSeconds);
-    const start = await readStart(file, change);
-    // A start in the future means that the system's clock was set back.
-    if (start !== null && start <= context.now()) clock.#seenAt = start;
-    return clock;
-  }
-
-  get seenAt(): Date | null {
-    return this.#seenAt;
-  }
-
-  /** Call this when the old answer is seen: a client may cache it for a whole TTL again. */
-  async reset(): Promise<void> {
-    this.#seenAt = null;
-    await rm(this.#file, { force: true });
-  }
-
-  /** Starts the clock unless it runs. @returns a finding until the TTL has passed */
-  async remaining(): Promise<Finding[]> {
-    if (this.#seenAt === null) {
-      this.#seenAt = this.#context.now();
-      await writeWhole(this.#file, `${JSON.stringify({ ...this.#change, seenAt: this.#seenAt })}\n`);
+/**
+ * Waits until `look` steadily reports no findings and the old TTL has passed. `seenAt` is when the clock started.
+ * @param prefix  starts the name of the clock's file
+ */
+export async function waitOutTtl(
+  context: Context,
+  { previousTtlSeconds: ttl, steady, since }: z.output<typeof TtlSpec>,
+  prefix: string,
+  change: Change,
+  look: () => Promise<Observation>,
+): Promise<SteadyResult & { readonly seenAt: Date | null }> {
+  const file = await context.path("evidence", context.document.stage, `${prefix}-${since}.mark`);
+  const start = await readStart(file, change);
+  // A start in the future means that the system clock was set back.
+  let seenAt = start !== null && start <= context.now() ? start : null;
+  const limits = { ...steady, timeoutSeconds: ttl + steady.timeoutSeconds };
+  const result = await holdsSteadily(context, limits, async () => {
+    const { findings, pointsTo } = await look();
+    if (pointsTo === "old") {
+      seenAt = null;
+      await rm(file, { force: true });
     }
-    const end = new Date(this.#seenAt.getTime() + this.#ttlSeconds * 1_000);
-    if (this.#context.now() >= end) return [];
-    return [
-      hold(
-        "DNS-TTL",
-        this.#change.names.join(", "),
-        `the old answer may be kept until ${end.toISOString()}`,
-        `a resolver keeps an answer for its TTL, here ${this.#ttlSeconds} s from the moment of the change`,
-        "wait",
-      ),
-    ];
-  }
+    if (pointsTo !== "new") return findings;
+    if (seenAt === null) {
+      seenAt = context.now();
+      await writeWhole(file, `${JSON.stringify({ ...change, seenAt })}\n`);
+    }
+    const end = new Date(seenAt.getTime() + ttl * 1_000);
+    if (context.now() >= end) return findings;
+    const message = `the old answer may be cached until ${end.toISOString()} (TTL ${ttl} s)`;
+    return [DNS_TTL(change.names.join(", "), message), ...findings];
+  });
+  return { ...result, seenAt };
 }
 
 /** Null if the file is missing, unreadable, or about another change. */

@@ -1,13 +1,22 @@
 /** Patches the config of one machine, and finds out whether a trial is running on it. */
 import { stringify } from "yaml";
-import { hold, refuse, type Finding } from "../../analysis/finding.ts";
+import { CONFIG_DISK_UNKNOWN } from "../../analysis/conditions/server/machines.ts";
+import type { SteadySpec } from "../../analysis/documents/steady.ts";
+import { defineRule, type Finding } from "../../analysis/finding.ts";
 import type { MachineConfigFacts } from "../../analysis/server/facts.ts";
 import { endpointPatch } from "../../analysis/server/issuers.ts";
 import type { MachineConfigs } from "../../cluster/talos/machine-config.ts";
+import { TalosError, type Talosctl } from "../../cluster/talos/talosctl.ts";
 import { Refusal, type Context } from "../runtime/context.ts";
 import { holdsSteadily } from "../runtime/steady.ts";
-import type { SteadySpec } from "../../analysis/documents/steady.ts";
-import { TalosError, type Talosctl } from "../../cluster/talos/talosctl.ts";
+
+const ENDPOINT_ON_TRIAL = defineRule({
+  code: "ENDPOINT-ON-TRIAL",
+  severity: "hold",
+  rule: "a machine is not patched while a config is on trial; Talos rolls the trial back when it times out",
+  repair:
+    "wait. If the trial outlasts its timeout, the rollback was cancelled: reboot the machine to start from the config on disk",
+});
 
 interface Timing {
   readonly tryMinutes: number;
@@ -46,7 +55,7 @@ export class ConfigEditor {
    */
   async exposeDiskConfig({ endpoint }: MachineConfigFacts): Promise<void> {
     if ((await this.read()).savedSinceBoot) return;
-    this.#context.progress(`${this.#address}: saving its config unchanged, to compare the trial with`);
+    this.#context.progress(`${this.#address}: saving its config unchanged, as a baseline for the trial`);
     const file = await this.#context.artefact(
       "unchanged.patch.yaml",
       stringify(endpointPatch(endpoint, null)),
@@ -60,11 +69,11 @@ export class ConfigEditor {
   }
 
   /** Waits until no trial is running. @returns the config that runs and is on disk */
-  async atRest(): Promise<MachineConfigFacts> {
+  async waitForNoTrial(): Promise<MachineConfigFacts> {
     const { tryMinutes, steady } = this.#timing;
-    const patience = { ...steady, successes: 1, timeoutSeconds: tryMinutes * 60 + steady.timeoutSeconds };
+    const limits = { ...steady, successes: 1, timeoutSeconds: tryMinutes * 60 + steady.timeoutSeconds };
     const seen: MachineConfigFacts[] = [];
-    const { findings } = await holdsSteadily(this.#context, patience, async () => {
+    const { findings } = await holdsSteadily(this.#context, limits, async () => {
       const { running, persistent } = await this.read();
       if (running === null) return [this.#onTrial("does not answer")];
       if (persistent === null) return [this.#diskUnknown(running)];
@@ -79,24 +88,21 @@ export class ConfigEditor {
   }
 
   #onTrial(message: string): Finding {
-    return hold(
-      "ENDPOINT-ON-TRIAL",
-      `machine ${this.#address}`,
-      message,
-      "Talos rolls a trial back when its time is over",
+    return ENDPOINT_ON_TRIAL(`machine ${this.#address}`, message, {
       // A confirmation that failed half-way has cancelled the rollback and left the config in memory.
-      `wait. If it is still there after ${this.#timing.tryMinutes} minutes, the rollback was cancelled: talosctl --nodes ${this.#address} reboot starts from the config on disk`,
-    );
+      repair: `wait. If the trial is still running after ${this.#timing.tryMinutes} minutes, the rollback was cancelled: talosctl --nodes ${this.#address} reboot starts from the config on disk`,
+    });
   }
 
   #diskUnknown({ endpoint }: MachineConfigFacts): Finding {
     const talosctl = `talosctl --nodes ${this.#address}`;
-    return refuse(
-      "CONFIG-DISK-UNKNOWN",
+    return CONFIG_DISK_UNKNOWN(
       `machine ${this.#address}`,
       "has tried a config since it booted and saved none, so its running config may differ from the one on disk",
-      "a patch saves the whole running config, and must not make someone else's trial permanent",
-      `when that trial is over, check ${talosctl} get machineconfig v1alpha1 -o yaml, and save it: ${talosctl} patch machineconfig --mode=no-reboot --patch '${JSON.stringify(endpointPatch(endpoint, null))}'. Or reboot the machine. Then run pulumi up again`,
+      {
+        severity: "refuse",
+        repair: `when that trial is over, check ${talosctl} get machineconfig v1alpha1 -o yaml, and save it: ${talosctl} patch machineconfig --mode=no-reboot --patch '${JSON.stringify(endpointPatch(endpoint, null))}'. Or reboot the machine. Then run pulumi up again`,
+      },
     );
   }
 }

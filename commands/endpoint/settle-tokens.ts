@@ -1,25 +1,26 @@
 /** After the issuer has changed, waits until the kubelet has renewed every pod's token or the pod was restarted. */
 import { z } from "zod";
 import { judge } from "../../analysis/conditions/index.ts";
-import { NO_INVENTORY } from "../../analysis/world.ts";
-import { refuse, type Finding } from "../../analysis/finding.ts";
-import { Owners } from "../../analysis/workloads/owners.ts";
-import { ALLOW_RESTART, RENEWAL_RULE } from "../../analysis/server/token-life.ts";
-import { readInventory } from "../../cluster/inventory.ts";
-import { defineCommand, Refusal, type Context, type Outcome } from "../runtime/context.ts";
-import { patiently } from "../../cluster/patience.ts";
-import { holdsSteadily } from "../runtime/steady.ts";
+import { TOKEN_SLOW } from "../../analysis/conditions/server/pods.ts";
 import { SteadySpec } from "../../analysis/documents/steady.ts";
+import type { Finding } from "../../analysis/finding.ts";
+import { ALLOW_RESTART } from "../../analysis/server/token-life.ts";
+import { Owners } from "../../analysis/workloads/owners.ts";
+import { NO_INVENTORY } from "../../analysis/world.ts";
+import { readInventory } from "../../cluster/inventory.ts";
+import { patiently } from "../../cluster/patience.ts";
 import { TalosAccess, Talosctl } from "../../cluster/talos/talosctl.ts";
-import { restartOwners } from "../workloads/restart.ts";
 import { readTokens, type PodToken } from "../../cluster/talos/tokens.ts";
+import { defineCommand, Refusal, type Context, type Outcome } from "../runtime/context.ts";
+import { holdsSteadily } from "../runtime/steady.ts";
+import { restartOwners } from "../workloads/restart.ts";
 
 export const TokensSpec = z.strictObject({
   talos: TalosAccess,
-  /** Node to address of its machine. */
+  /** Maps each node to its machine's address. */
   machines: z.record(z.string(), z.string()),
   issuer: z.string(),
-  /** Do not wait for the kubelet: tokens of the former issuer are refused already. */
+  /** Restart pods without waiting for the kubelet, because tokens from the old issuer are already rejected. */
   restart: z.boolean(),
   /** Restart the pods whose tokens the kubelet would renew only after the time limit. */
   restartSlow: z.boolean().optional(),
@@ -28,7 +29,12 @@ export const TokensSpec = z.strictObject({
 });
 type Spec = z.output<typeof TokensSpec>;
 
-export const settleTokens = defineCommand({ spec: TokensSpec, mutates: true, run: renewTokens });
+export const settleTokens = defineCommand({
+  name: "settle-tokens",
+  effect: "changes",
+  spec: TokensSpec,
+  run: renewTokens,
+});
 
 export async function renewTokens(context: Context, spec: Spec): Promise<Outcome> {
   const talos = new Talosctl(spec.talos, { signal: context.signal });
@@ -36,7 +42,7 @@ export async function renewTokens(context: Context, spec: Spec): Promise<Outcome
   const before = await patiently(context, look);
   const old = before.filter((one) => one.issuer !== spec.issuer || !one.accepted);
   const refused = before.filter((one) => !one.accepted);
-  context.progress(`${before.length} tokens, ${old.length} of the former issuer, ${refused.length} refused`);
+  context.progress(`${before.length} tokens, ${old.length} from the old issuer, ${refused.length} rejected`);
 
   const deadline = context.now().getTime() + spec.steady.timeoutSeconds * 1_000;
   const slow = old.filter(({ renewsAt }) => renewsAt !== undefined && Date.parse(renewsAt) > deadline);
@@ -61,8 +67,8 @@ export async function renewTokens(context: Context, spec: Spec): Promise<Outcome
     after: last,
   };
   if (findings.length > 0)
-    throw new Refusal(`${findings.length} tokens are still of the former issuer`, findings, seen);
-  return { summary: `all ${last.length} tokens are of ${spec.issuer}, and accepted`, seen };
+    throw new Refusal(`${findings.length} tokens are still from the old issuer`, findings, seen);
+  return { summary: `all ${last.length} tokens are from ${spec.issuer} and are accepted`, seen };
 }
 
 /** @returns the pods that will be replaced, as `namespace/name` */
@@ -81,12 +87,9 @@ async function restartPods(
 }
 
 const lateFinding = ({ pod, issuer, renewsAt = "" }: PodToken, mayRestart: boolean): Finding =>
-  refuse(
-    "TOKEN-SLOW",
-    `Pod ${pod}`,
-    `keeps its token of ${issuer} until ${renewsAt}`,
-    RENEWAL_RULE,
-    mayRestart
-      ? "run pulumi up again after that time, or replace the pod yourself: it belongs to no Deployment, StatefulSet or DaemonSet"
-      : `run pulumi up again after that time, or let the stage restart the pod: ${ALLOW_RESTART}`,
-  );
+  TOKEN_SLOW(`Pod ${pod}`, `keeps its token from ${issuer} until ${renewsAt}`, {
+    severity: "refuse",
+    repair: mayRestart
+      ? "run `pulumi up` again after that time, or replace the pod yourself: it belongs to no Deployment, StatefulSet or DaemonSet"
+      : `run \`pulumi up\` again after that time, or let the stage restart the pod: ${ALLOW_RESTART}`,
+  });

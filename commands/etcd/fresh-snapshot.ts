@@ -1,20 +1,21 @@
-/** The last look before something that cannot be undone: the snapshot it depends on is there, whole, verified and fresh. */
+/** The last guard before an irreversible step: its snapshot must exist and be intact, verified and fresh. */
 import { z } from "zod";
+import type { SnapshotFacts as FileFacts } from "../../analysis/etcd/facts.ts";
+import { checkSnapshot } from "../../analysis/etcd/snapshot.ts";
 import type { Finding } from "../../analysis/finding.ts";
-import { checkSnapshot, type SnapshotFacts as FileFacts } from "../../analysis/etcd/snapshot.ts";
-import { Refusal, type Context } from "../runtime/context.ts";
 import { EtcdAccess, EtcdTool } from "../../cluster/etcd/tool.ts";
+import { Refusal, type Context } from "../runtime/context.ts";
 import { sha256OfFile } from "../runtime/files.ts";
 import { etcdFindings } from "../runtime/identity.ts";
 import { SnapshotFacts, takeSnapshot } from "./snapshot.ts";
 
-/** Part of the spec of every irreversible command; the snapshot itself is its input, the snapshot command's output. */
+/** Part of every irreversible command's spec. The snapshot itself arrives as input from the `snapshot` command. */
 export const FreshSpec = z.strictObject({ maxAgeMinutes: z.number().positive(), etcd: EtcdAccess });
 export type FreshSpec = z.output<typeof FreshSpec>;
 
 const Input = z.object({ facts: z.object({ snapshot: SnapshotFacts }) });
 
-/** The snapshot that the work relies on. Work that takes hours outlives it: then it takes the next one by itself. */
+/** The snapshot that a command relies on. If it expires during long work, a new one is taken automatically. */
 export class FreshSnapshot {
   readonly #context: Context;
   readonly #spec: FreshSpec;
@@ -27,16 +28,19 @@ export class FreshSnapshot {
     this.#snapshot = input.success ? input.data.facts.snapshot : null;
   }
 
-  /** Throws Refusal when etcd is not the one that was reviewed; when there is no snapshot, or it is not what was verified, or of another cluster. One too old is renewed. */
+  /**
+   * Replaces a snapshot that is too old. Throws Refusal if etcd is not the one that was reviewed, or if the snapshot
+   * is missing, was modified, or comes from another cluster.
+   */
   async demand(): Promise<void> {
-    await this.#demandMembers();
+    await this.#requireReviewedMembers();
     let findings = await this.#findings();
     if (
       this.#snapshot !== null &&
       findings.length > 0 &&
       findings.every(({ severity }) => severity === "hold")
     ) {
-      this.#context.progress("the snapshot is no longer fresh: taking the next one");
+      this.#context.progress("the snapshot is no longer fresh; taking a new one");
       this.#snapshot = (await takeSnapshot(this.#context, this.#spec.etcd)).facts;
       findings = await this.#findings();
     }
@@ -45,7 +49,7 @@ export class FreshSnapshot {
     throw new Refusal("no fresh, verified snapshot: nothing more was changed", findings, seen);
   }
 
-  async #demandMembers(): Promise<void> {
+  async #requireReviewedMembers(): Promise<void> {
     const { document, signal } = this.#context;
     if (document.bound.etcd === undefined) return;
     const live = await new EtcdTool(this.#spec.etcd, { signal }).status();
@@ -59,7 +63,7 @@ export class FreshSnapshot {
   async #findings(): Promise<Finding[]> {
     const context = this.#context;
     return checkSnapshot({
-      snapshot: this.#snapshot === null ? null : await lookAgain(this.#snapshot),
+      snapshot: this.#snapshot === null ? null : await inspectFile(this.#snapshot),
       now: context.now().toISOString(),
       maxAgeMinutes: this.#spec.maxAgeMinutes,
       clusterUid: context.document.bound.clusterUid ?? "",
@@ -67,8 +71,8 @@ export class FreshSnapshot {
   }
 }
 
-/** The file as it is now: what was verified when it was taken may have been cut, changed or removed since. */
-async function lookAgain(taken: SnapshotFacts): Promise<FileFacts | null> {
+/** Hashes the file again, because it may have been truncated, changed or removed since it was verified. */
+async function inspectFile(taken: SnapshotFacts): Promise<FileFacts | null> {
   const now = await sha256OfFile(taken.file).catch((error: unknown) => {
     if ((error as NodeJS.ErrnoException).code === "ENOENT") return null;
     throw error;

@@ -4,22 +4,22 @@
  */
 import { z } from "zod";
 import { TWO_VOTERS_SINCE } from "../../analysis/conditions/server/volumes.ts";
+import { SteadySpec } from "../../analysis/documents/steady.ts";
 import { memberFindings, type SeenMembers } from "../../analysis/etcd/health.ts";
 import { quorumFindings } from "../../analysis/etcd/quorum.ts";
 import { setMark } from "../../cluster/actions.ts";
-import { defineCommand, Refusal, type Context, type Outcome } from "../runtime/context.ts";
 import { EtcdAccess, EtcdTool, readEtcd } from "../../cluster/etcd/tool.ts";
-import { FreshSnapshot, FreshSpec } from "./fresh-snapshot.ts";
 import { patiently } from "../../cluster/patience.ts";
-import { holdsSteadily } from "../runtime/steady.ts";
-import { SteadySpec } from "../../analysis/documents/steady.ts";
-import { TalosAccess, Talosctl } from "../../cluster/talos/talosctl.ts";
 import { ApiPlace, MachineRef } from "../../cluster/talos/machines.ts";
+import { TalosAccess, Talosctl } from "../../cluster/talos/talosctl.ts";
 import { MachineReset } from "../machines/reset.ts";
+import { defineCommand, Refusal, type Context, type Outcome } from "../runtime/context.ts";
+import { holdsSteadily } from "../runtime/steady.ts";
+import { FreshSnapshot, FreshSpec } from "./fresh-snapshot.ts";
 
 const Spec = z.strictObject({
   talos: TalosAccess,
-  /** Has the addresses of both machines. */
+  /** Includes the addresses of both machines. */
   etcd: EtcdAccess,
   leaves: MachineRef,
   stays: MachineRef,
@@ -30,14 +30,15 @@ const Spec = z.strictObject({
 type Spec = z.output<typeof Spec>;
 
 export const leaveMember = defineCommand({
+  name: "leave-member",
+  effect: "irreversible",
   spec: Spec,
-  mutates: true,
   endsNodes: true,
   run: async (context, spec): Promise<Outcome> => {
     const { leaves, stays, api, steady } = spec;
     const reset = new MachineReset(context, spec.talos, leaves, stays.address);
-    const before = await demandMayLeave(context, spec);
-    if (lists(before, leaves)) {
+    const before = await waitUntilRemovable(context, spec);
+    if (hasMember(before, leaves)) {
       await new FreshSnapshot(context, spec.fresh).demand();
       await reset.mark();
       // This avoids an election. On a follower it does nothing (siderolabs/talos, internal/pkg/etcd/etcd.go, ForfeitLeadership).
@@ -47,28 +48,28 @@ export const leaveMember = defineCommand({
         leaves.address,
       );
       await reset.start({ graceful: true });
-      context.progress(`${leaves.node}: stops its pods, leaves etcd and switches off`);
+      context.progress(`${leaves.node}: stopping its pods, leaving etcd and switching off`);
     } else if (await reset.answers()) {
       // A graceful reset would first wait for a drain, through an API server that may have no etcd.
       await reset.start({ graceful: false });
-      context.progress(`${leaves.node}: has left etcd already, and switches off`);
+      context.progress(`${leaves.node}: has already left etcd; switching off`);
     }
     await reset.finish(steady, async () => {
       const now = await readMembers(context, { ...spec.etcd, endpoints: [stays.address] });
-      if (lists(now, leaves) || now.members.length === 0)
-        return [reset.unfinished("is silent, but etcd does not confirm that it has left")];
+      if (hasMember(now, leaves) || now.members.length === 0)
+        return [reset.unfinished("no longer answers, but etcd does not confirm that it has left")];
       await context.api.request("/readyz");
       return memberFindings(now, { voters: 1 });
     });
     await patiently(context, () => setMark(context.api, stays.node, TWO_VOTERS_SINCE, null));
     return {
-      summary: `${leaves.node} has left etcd and is off. ${stays.node}:${api.port} serves alone`,
+      summary: `${leaves.node} has left etcd and is off. ${stays.node}:${api.port} is now the only API server`,
       seen: { members: before.members },
     };
   },
 });
 
-const lists = ({ members }: SeenMembers, { node }: MachineRef): boolean =>
+const hasMember = ({ members }: SeenMembers, { node }: MachineRef): boolean =>
   members.some(({ name }) => name === node);
 
 async function readMembers({ signal }: Context, access: EtcdAccess): Promise<SeenMembers> {
@@ -77,11 +78,11 @@ async function readMembers({ signal }: Context, access: EtcdAccess): Promise<See
 }
 
 /** Waits for two healthy voters, or for one if the machine has left. An interrupted run may have left etcd between the two. */
-async function demandMayLeave(context: Context, { etcd, leaves, steady }: Spec): Promise<SeenMembers> {
+async function waitUntilRemovable(context: Context, { etcd, leaves, steady }: Spec): Promise<SeenMembers> {
   let seen: SeenMembers = { members: [], answers: [] };
   const { findings } = await holdsSteadily(context, { ...steady, successes: 1 }, async () => {
     seen = await readMembers(context, etcd);
-    if (!lists(seen, leaves)) {
+    if (!hasMember(seen, leaves)) {
       // The one voter must answer from the other machine, whatever its name is.
       const alone = await readMembers(context, {
         ...etcd,

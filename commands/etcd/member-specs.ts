@@ -1,12 +1,12 @@
-/** What the commands on members of the control plane are given. */
+/** The specs of the commands that move a control-plane member. */
 import { z } from "zod";
+import { SteadySpec } from "../../analysis/documents/steady.ts";
 import { MemberGroups } from "../../analysis/etcd/machines.ts";
 import { AwsAccess } from "../../cluster/aws/access.ts";
 import { EtcdAccess } from "../../cluster/etcd/tool.ts";
 import { FreshSpec } from "./fresh-snapshot.ts";
-import { SteadySpec } from "../../analysis/documents/steady.ts";
 
-/** One member: its Auto Scaling groups, each of one instance, and the volume with its data. */
+/** A member has Auto Scaling groups of one instance each, and a data volume. */
 const Member = z.strictObject({
   aws: AwsAccess,
   /** Its name in `etcdctl member list`. */
@@ -16,38 +16,41 @@ const Member = z.strictObject({
 });
 
 export const ReleaseSpec = Member.extend({
-  /** The VPC that it leaves, by its tag `Name`. An instance that runs in another one has moved already, and is left alone. */
+  /**
+   * The `Name` tag of the VPC that the member leaves. An instance in any other VPC has already moved and is left
+   * alone.
+   */
   from: z.string(),
-  /** All voters of etcd, this one too. */
+  /** The number of etcd voters, including this member. */
   voters: z.number().int().min(1),
-  /** On the way back: one that does not come up where it is may leave all the same. */
+  /** Set when going back, so that a member that failed to start can still be moved. */
   mayBeDown: z.boolean(),
   fresh: FreshSpec,
-  /** Pods on its node that may be lost for good, as for a drain. */
+  /** Pods on its node that may be lost permanently, as in a drain. */
   acknowledge: z.array(z.string()),
-  /** How the other members are believed to be healthy. */
+  /** How steadily the other members must be healthy. */
   steady: SteadySpec,
-  /** For the drain, the end of the instance, and the volume. */
+  /** Covers the drain, the instance's termination and the volume's detachment. */
   timeoutSeconds: z.number().positive(),
-  /** First attempt at the stage: a run after an interruption goes on in the same journal. */
+  /** The first attempt at the stage. A resumed run continues the same journal. */
   since: z.number().int(),
 });
 export type ReleaseSpec = z.output<typeof ReleaseSpec>;
 
 export const SettleMemberSpec = Member.extend({
-  /** Where it has to be, by the VPC's tag `Name`. */
+  /** The `Name` tag of the VPC where the member must run. */
   vpc: z.string(),
   etcd: EtcdAccess,
-  /** Its API server; `serverName`: a name in its certificate, where that lacks the machine's address. */
+  /** Its API server. `serverName` is a name in the certificate, needed if that lacks the machine's address. */
   api: z.strictObject({
     port: z.number().int().min(1).max(65_535),
     serverName: z.string().optional(),
   }),
-  /** Machines with an API server are Nodes too. */
+  /** Whether machines with an API server are also Nodes. */
   isNode: z.boolean(),
-  /** How it is believed to be healthy and in sync; its time limit begins when the instance runs. */
+  /** How steadily the member must be healthy and in sync. Its time limit is added to `timeoutSeconds`. */
   steady: SteadySpec,
-  /** For the instance to run, with its volume. */
+  /** How long the instance may take to start and attach its volume. */
   timeoutSeconds: z.number().positive(),
 });
 export type SettleMemberSpec = z.output<typeof SettleMemberSpec>;

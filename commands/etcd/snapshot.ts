@@ -1,20 +1,35 @@
 /**
- * Takes an etcd snapshot and proves that it can be restored: saved by `etcdctl snapshot save`, its hash and numbers read
- * by `etcdutl snapshot status`, then restored (hash check on) into a scratch folder, which is removed again.
- * Sources: etcd docs, disaster recovery; the hash that `snapshot save` appends is checked by `snapshot restore`.
+ * Takes an etcd snapshot and proves that it can be restored. `etcdctl snapshot save` writes it and `etcdutl snapshot
+ * status` reads its hash and counts. It is then restored into a temporary folder, with the hash check on.
+ * Source: etcd docs, disaster recovery (`snapshot restore` checks the hash that `snapshot save` appends).
  */
 import { chmod, mkdtemp, rename, rm, stat, statfs } from "node:fs/promises";
 import path from "node:path";
 import { z } from "zod";
+import { ETCD_CLUSTERS } from "../../analysis/etcd/health.ts";
 import { etcdToolFindings } from "../../analysis/etcd/tools.ts";
-import { describe } from "../../analysis/finding.ts";
+import { defineRule, describe } from "../../analysis/finding.ts";
 import type { EtcdEndpointStatus } from "../../cluster/etcd/output.ts";
-import { defineCommand, Refusal, type Context } from "../runtime/context.ts";
 import { EtcdAccess, EtcdTool } from "../../cluster/etcd/tool.ts";
-import { sha256OfFile } from "../runtime/files.ts";
 import { patiently } from "../../cluster/patience.ts";
+import { defineCommand, Refusal, type Context } from "../runtime/context.ts";
+import { sha256OfFile } from "../runtime/files.ts";
 
-/** What is known of a verified snapshot; later commands are bound to it. */
+const ETCD_NO_SOURCE = defineRule({
+  code: "ETCD-NO-SOURCE",
+  severity: "refuse",
+  rule: "a snapshot must be taken from a healthy voter",
+  repair: "compare with `etcdctl endpoint status -w table`, then correct etcd.endpoints or fix the member",
+});
+
+const SNAPSHOT_DISK = defineRule({
+  code: "SNAPSHOT-DISK",
+  severity: "refuse",
+  rule: "the disk must have room for the snapshot and its restored copy, plus 10%",
+  repair: "free some space, or set cluster-migration:out to a folder on a larger disk",
+});
+
+/** Describes a verified snapshot. Later commands are bound to it. */
 export const SnapshotFacts = z.object({
   file: z.string(),
   sha256: z.string(),
@@ -22,12 +37,12 @@ export const SnapshotFacts = z.object({
   /** etcd's own hash of the keys, as `etcdutl snapshot status` prints it (hexadecimal). */
   hash: z.string(),
   revision: z.number(),
-  /** Of the live etcd just before it was taken. */
+  /** The revision of the live etcd just before the snapshot. */
   liveRevision: z.number(),
   totalKeys: z.number(),
   takenAt: z.string(),
   etcdClusterId: z.string(),
-  /** UID of kube-system of the cluster it was taken for. */
+  /** The UID of the cluster's kube-system namespace. */
   clusterUid: z.string(),
   restored: z.literal(true),
 });
@@ -36,8 +51,9 @@ export type SnapshotFacts = z.output<typeof SnapshotFacts>;
 const Spec = z.strictObject({ etcd: EtcdAccess });
 
 export const snapshot = defineCommand({
+  name: "snapshot",
+  effect: "records",
   spec: Spec,
-  mutates: false,
   run: async (context, spec) => {
     const { facts, seen } = await takeSnapshot(context, spec.etcd);
     return {
@@ -48,7 +64,7 @@ export const snapshot = defineCommand({
   },
 });
 
-/** Takes one and verifies it. Throws Refusal when there is no member to take it from or no room for it. */
+/** Takes and verifies a snapshot. Throws Refusal if there is no suitable member or not enough disk space. */
 export async function takeSnapshot(
   context: Context,
   access: EtcdAccess,
@@ -56,7 +72,7 @@ export async function takeSnapshot(
   const etcd = new EtcdTool(access, { signal: context.signal });
   const endpoints = await etcd.status();
   const chosen = chooseSource(endpoints);
-  // Talos does not tell it.
+  // Talos does not report the revision.
   const source =
     access.talos === undefined
       ? chosen
@@ -82,7 +98,7 @@ async function takeAndVerify(
   file: string,
   takenAt: Date,
 ): Promise<SnapshotFacts> {
-  // Under another name until verified: whatever is called .db here can be restored.
+  // The file gets its final name only after verification, so every .db file here can be restored.
   const unverified = `${file}.unverified`;
   const scratch = await mkdtemp(path.join(path.dirname(file), "restore-"));
   try {
@@ -92,7 +108,7 @@ async function takeAndVerify(
     const saved = parseStatus(await etcd.utl(["snapshot", "status", unverified, "-w", "json"]));
     if (saved.revision < source.revision) {
       throw new Error(
-        `the snapshot is of revision ${saved.revision}, older than ${source.revision}, which was there before it`,
+        `the snapshot has revision ${saved.revision}, but etcd was already at ${source.revision}`,
       );
     }
     context.progress(`restoring it into a scratch folder (hash ${saved.hash}, ${saved.totalKey} keys)`);
@@ -106,7 +122,7 @@ async function takeAndVerify(
       (saved.countsKeysOnly && restored.totalKey !== saved.totalKey)
     ) {
       throw new Error(
-        `restored were ${restored.totalKey} keys at revision ${restored.revision}, saved ${saved.totalKey} at ${saved.revision}`,
+        `the restored copy has ${restored.totalKey} keys at revision ${restored.revision}, but the snapshot has ${saved.totalKey} at ${saved.revision}`,
       );
     }
     await rename(unverified, file);
@@ -135,46 +151,31 @@ async function revisionByApi({ api }: Context): Promise<number> {
   return Number(list.metadata?.resourceVersion ?? 0);
 }
 
-/** The member that is furthest and has no errors; never a learner, whose data may lag. */
+/** Chooses the most up-to-date member without errors. Learners are skipped, because their data may lag. */
 function chooseSource(members: readonly EtcdEndpointStatus[]): EtcdEndpointStatus {
   const clusters = new Set(members.map((member) => member.clusterId));
   const fit = members.filter((member) => !member.isLearner && member.errors.length === 0);
   const best = [...fit].sort((a, b) => b.revision - a.revision)[0];
   if (clusters.size === 1 && best !== undefined) return best;
-  throw new Refusal(
-    "no snapshot was taken",
-    [
-      {
-        code: clusters.size > 1 ? "ETCD-CLUSTERS" : "ETCD-NO-SOURCE",
-        severity: "refuse",
-        subject: "etcd.endpoints",
-        message:
-          clusters.size > 1
-            ? `the endpoints belong to ${clusters.size} etcd clusters: ${[...clusters].join(", ")}`
-            : `none of ${members.length} endpoints is a voter without errors`,
-        rule: "a snapshot is taken from a healthy voter of the one etcd cluster of this Kubernetes cluster",
-        repair: "compare with `etcdctl endpoint status -w table`, correct etcd.endpoints or mend the member",
-      },
-    ],
-    { members },
-  );
+  const finding =
+    clusters.size > 1
+      ? ETCD_CLUSTERS(
+          "etcd.endpoints",
+          `the endpoints belong to ${clusters.size} etcd clusters: ${[...clusters].join(", ")}`,
+          { severity: "refuse", repair: ETCD_NO_SOURCE.repair },
+        )
+      : ETCD_NO_SOURCE("etcd.endpoints", `none of ${members.length} endpoints is a voter without errors`);
+  throw new Refusal("no snapshot was taken", [finding], { members });
 }
 
-/** Saved file and restored copy are there at the same time. */
+/** The snapshot and its restored copy exist at the same time. */
 async function refuseIfDiskIsFull(file: string, dbSize: number): Promise<void> {
   const disk = await statfs(path.dirname(file));
   const free = disk.bavail * disk.bsize;
   const needed = Math.ceil(dbSize * 2.2);
   if (free >= needed) return;
   throw new Refusal("no snapshot was taken", [
-    {
-      code: "SNAPSHOT-DISK",
-      severity: "refuse",
-      subject: path.dirname(file),
-      message: `${free} bytes are free, ${needed} are needed`,
-      rule: "room for the snapshot and for its restored copy, with a tenth to spare",
-      repair: "make room, or set cluster-migration:out to a larger disk",
-    },
+    SNAPSHOT_DISK(path.dirname(file), `${free} bytes are free, ${needed} are needed`),
   ]);
 }
 
@@ -183,7 +184,7 @@ const Status = z.object({
   revision: z.number(),
   totalKey: z.number(),
   totalSize: z.number(),
-  /** Since 3.6, be it empty. */
+  /** Present since 3.6, although it may be empty. */
   version: z.string().optional(),
 });
 
@@ -192,8 +193,8 @@ interface SnapshotStatus {
   readonly revision: number;
   readonly totalKey: number;
   /**
-   * Before 3.6 `totalKey` counts what etcd knows of its members too (etcdutl, snapshot/v3_snapshot.go, `Status`). A restored copy has one
-   * member, however many the cluster has.
+   * Before 3.6, `totalKey` also counts etcd's membership records (etcdutl, snapshot/v3_snapshot.go, `Status`). A
+   * restored copy always has one member, so its count can differ.
    */
   readonly countsKeysOnly: boolean;
 }

@@ -1,15 +1,16 @@
-/** The health of a kubeadm control plane between two of its machines. */
+/** Health checks for a kubeadm control plane, run between the upgrades of its machines. */
 import { judge } from "../../analysis/conditions/index.ts";
+import type { SteadySpec } from "../../analysis/documents/steady.ts";
 import { staticPods } from "../../analysis/etcd/upgrade.ts";
-import { hold, type Finding } from "../../analysis/finding.ts";
+import type { Finding } from "../../analysis/finding.ts";
 import type { Inventory } from "../../analysis/inventory.ts";
 import type { EtcdEndpointStatus } from "../../cluster/etcd/output.ts";
-import { readInventory } from "../../cluster/inventory.ts";
-import { Refusal, type Context } from "../runtime/context.ts";
-import { throwIfStopped } from "../../cluster/interrupt.ts";
 import { EtcdTool, type EtcdAccess } from "../../cluster/etcd/tool.ts";
+import { throwIfStopped } from "../../cluster/interrupt.ts";
+import { readInventory } from "../../cluster/inventory.ts";
+import { CLUSTER_NOT_READY } from "../../cluster/patience.ts";
+import { Refusal, type Context } from "../runtime/context.ts";
 import { holdsSteadily } from "../runtime/steady.ts";
-import type { SteadySpec } from "../../analysis/documents/steady.ts";
 
 const COMPONENTS = ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"];
 
@@ -21,13 +22,9 @@ export const staticPodFindings = (inventory: Inventory, selects: (node: string) 
   COMPONENTS.flatMap((component) => staticPods(inventory, component))
     .filter((pod) => !pod.ready && selects(pod.nodeName ?? ""))
     .map((pod) =>
-      hold(
-        "CLUSTER-NOT-READY",
-        `Pod ${pod.namespace}/${pod.name}`,
-        "is not Ready",
-        "a control plane's static pods are Ready before the next node is touched",
-        `look at the containers on ${pod.nodeName ?? ""}: crictl ps -a`,
-      ),
+      CLUSTER_NOT_READY(`Pod ${pod.namespace}/${pod.name}`, "is not Ready", {
+        repair: `inspect the containers on ${pod.nodeName ?? ""}: crictl ps -a`,
+      }),
     );
 
 /**

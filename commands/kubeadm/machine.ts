@@ -1,11 +1,19 @@
-/** Runs commands on a node's machine, by the config's `exec` prefix (ssh, a session manager, a lab's stand-in). */
+/** Runs commands on a node's machine through the config's `exec` prefix, such as ssh or a session manager. */
 import { z } from "zod";
-import { KubeadmFlags } from "../../config/upgrade.ts";
+import { defineRule } from "../../analysis/finding.ts";
 import { pause } from "../../cluster/interrupt.ts";
-import { Refusal, type Context } from "../runtime/context.ts";
 import { patiently } from "../../cluster/patience.ts";
 import { ProcessError, runProcess } from "../../cluster/process.ts";
-import { awaitLeftOver, runWhole, type WholeOptions } from "./whole-process.ts";
+import { KubeadmFlags } from "../../config/upgrade.ts";
+import { Refusal, type Context } from "../runtime/context.ts";
+import { waitForOrphan, runUninterruptible, type UninterruptibleOptions } from "./uninterruptible.ts";
+
+const MACHINE_COMMAND = defineRule({
+  code: "MACHINE-COMMAND",
+  severity: "refuse",
+  rule: "every command on a machine must exit with status 0 before the next one starts",
+  repair: "fix the problem on the machine, then run `pulumi up` again to resume",
+});
 
 const Argv = z.array(z.string().min(1)).min(1);
 
@@ -33,15 +41,15 @@ function repairFor(node: string, output: string): string {
   if (output.includes("[ERROR SystemVerification]"))
     return `fix what kubeadm reports on ${node}, or add --ignore-preflight-errors=SystemVerification to upgrade.machine.kubeadmFlags.apply and .node`;
   if (output.includes("[ERROR ImagePull]")) return `make \`kubeadm config images pull\` work on ${node}`;
-  return `look at ${node} and fix it`;
+  return `fix the problem on ${node}`;
 }
 
 export class Machine {
   readonly #context: Context;
   readonly #spec: MachineSpec;
-  readonly #fill: Readonly<Record<string, string>>;
+  readonly #placeholders: Readonly<Record<string, string>>;
   readonly node: string;
-  /** What was run, with exit status: for the evidence. */
+  /** The commands that ran, for the evidence. */
   readonly ran: { readonly argv: readonly string[]; readonly code: number; readonly seconds: number }[] = [];
 
   /** @param version target, e.g. `v1.35.4` */
@@ -50,18 +58,18 @@ export class Machine {
     this.#spec = spec;
     this.node = node;
     const bare = version.replace(/^v/, "");
-    this.#fill = {
+    this.#placeholders = {
       node,
       version: `v${bare}`,
-      // The package's version is the upstream one: a vendor's or build's mark is no part of it.
+      // Packages use the upstream version, without a vendor or build suffix.
       package: bare.replace(/[-+].*$/, ""),
     };
   }
 
-  /** For commands that only read: ended at once when the program is asked to stop. Returns their standard output. */
+  /** Runs a read-only command and returns its stdout. A stop request kills it at once. */
   async read(argv: readonly string[]): Promise<string> {
     return await this.#run(argv, async (command) => {
-      const { code, stdout, stderr } = await runProcess(this.#reach(command), {
+      const { code, stdout, stderr } = await runProcess(this.#withExecPrefix(command), {
         signal: this.#context.signal,
         timeoutSeconds: this.#spec.timeoutSeconds,
       });
@@ -69,15 +77,18 @@ export class Machine {
     });
   }
 
-  /** Waits for what an earlier run left at work on this machine. */
-  async settle(): Promise<void> {
-    await awaitLeftOver(await this.#options());
+  /** Waits for a command that an earlier run left running on this machine. */
+  async waitForEarlierRun(): Promise<void> {
+    await waitForOrphan(await this.#options());
   }
 
-  /** For commands that change the machine: never cut short but by their time limit. */
+  /** Runs a command that changes the machine. Only its time limit can interrupt it. */
   async run(argv: readonly string[]): Promise<void> {
     const options = await this.#options();
-    await this.#run(argv, async (command) => await runWhole(this.#reach(command), options));
+    await this.#run(
+      argv,
+      async (command) => await runUninterruptible(this.#withExecPrefix(command), options),
+    );
   }
 
   /** Runs `kubeadm upgrade STEP` with the configured flags, and again if it met a control plane that was coming back. */
@@ -102,7 +113,7 @@ export class Machine {
     }
   }
 
-  async #options(): Promise<WholeOptions> {
+  async #options(): Promise<UninterruptibleOptions> {
     return {
       log: await this.#context.path("evidence", this.#context.document.stage, `machine-${this.node}.log`),
       timeoutSeconds: this.#spec.timeoutSeconds,
@@ -113,12 +124,12 @@ export class Machine {
     };
   }
 
-  /** Throws Refusal with the command, its exit status and what it said. */
+  /** On failure, throws Refusal with the command, its exit status and its output. */
   async #run(
     argv: readonly string[],
     start: (command: readonly string[]) => Promise<{ readonly code: number; readonly output: string }>,
   ): Promise<string> {
-    const command = argv.map((part) => this.#filled(part));
+    const command = argv.map((part) => this.#expand(part));
     const started = performance.now();
     this.#context.progress(`${this.node}$ ${command.join(" ")}`);
     const { code, output } = await start(command).catch((error: unknown) => {
@@ -130,19 +141,17 @@ export class Machine {
     throw this.#refusal(command, `exit status ${code}: ${output === "" ? "no output" : output}`);
   }
 
-  #reach(command: readonly string[]): string[] {
-    return [...this.#spec.exec.map((part) => this.#filled(part)), ...command];
+  #withExecPrefix(command: readonly string[]): string[] {
+    return [...this.#spec.exec.map((part) => this.#expand(part)), ...command];
   }
 
   async runAll(commands: readonly (readonly string[])[]): Promise<void> {
     for (const argv of commands) await this.run(argv);
   }
 
-  /**
-   * Installs kubeadm of the target and proves that it is it: an older kubeadm cannot upgrade to a newer minor.
-   */
+  /** Installs and verifies the target version of kubeadm, because an older one cannot upgrade to a newer minor. */
   async installKubeadm(): Promise<void> {
-    const wanted = this.#filled("{version}");
+    const wanted = this.#expand("{version}");
     const installed = await this.read(["kubeadm", "version", "-o", "short"]).catch((error: unknown) => {
       if (error instanceof Refusal) return "";
       throw error;
@@ -152,7 +161,7 @@ export class Machine {
     if (found === wanted) return;
     throw this.#refusal(
       ["kubeadm", "version", "-o", "short"],
-      `kubeadm is ${found} after its installation, wanted ${wanted}`,
+      `kubeadm is ${found} after its installation, expected ${wanted}`,
     );
   }
 
@@ -160,22 +169,17 @@ export class Machine {
     await this.runAll(this.#spec.installKubelet);
   }
 
-  #filled(part: string): string {
-    return part.replace(/\{(\w+)\}/g, (whole, name: string) => this.#fill[name] ?? whole);
+  #expand(part: string): string {
+    return part.replace(/\{(\w+)\}/g, (whole, name: string) => this.#placeholders[name] ?? whole);
   }
 
   #refusal(command: readonly string[], message: string): Refusal {
     return new Refusal(
       `'${command.join(" ")}' failed on ${this.node}`,
       [
-        {
-          code: "MACHINE-COMMAND",
-          severity: "refuse",
-          subject: `Node ${this.node}`,
-          message,
-          rule: "every command on a machine must end with exit status 0 before the next one starts",
-          repair: `${repairFor(this.node, message)}, then run \`pulumi up\` again: it goes on from here`,
-        },
+        MACHINE_COMMAND(`Node ${this.node}`, message, {
+          repair: `${repairFor(this.node, message)}, then run \`pulumi up\` again to resume`,
+        }),
       ],
       { ran: this.ran },
     );

@@ -6,6 +6,7 @@
 import type { V1Node } from "@kubernetes/client-node";
 import { z } from "zod";
 import { judge } from "../../analysis/conditions/index.ts";
+import { SteadySpec } from "../../analysis/documents/steady.ts";
 import { etcdUpgradeFindings, skipsEtcd } from "../../analysis/etcd/upgrade.ts";
 import { blocks, describe, type Finding } from "../../analysis/finding.ts";
 import type { Inventory } from "../../analysis/inventory.ts";
@@ -13,15 +14,14 @@ import { compareVersions } from "../../analysis/versions/versions.ts";
 import { setMark } from "../../cluster/actions.ts";
 import { readInventory } from "../../cluster/inventory.ts";
 import { readKubeadmConfig } from "../../cluster/kubeadm.ts";
-import { defineCommand, Refusal, type Context } from "../runtime/context.ts";
-import { FreshSnapshot, FreshSpec } from "../etcd/fresh-snapshot.ts";
-import { Machine, MachineSpec } from "./machine.ts";
 import { patiently } from "../../cluster/patience.ts";
+import { FreshSnapshot, FreshSpec } from "../etcd/fresh-snapshot.ts";
+import { defineCommand, Refusal, type Context } from "../runtime/context.ts";
 import { holdsSteadily } from "../runtime/steady.ts";
-import { SteadySpec } from "../../analysis/documents/steady.ts";
 import { awaitRestartable, staticPodFindings } from "./health.ts";
+import { Machine, MachineSpec } from "./machine.ts";
 
-/** Annotation of the first machine's Node: how far `kubeadm upgrade apply` has come there, as `v1.35.4 begun` or `v1.35.4 done`. */
+/** This annotation on the first Node tracks `kubeadm upgrade apply`, as `v1.35.4 begun` or `v1.35.4 done`. */
 const APPLY_MARK = "cluster-migration/kubeadm-upgrade-apply";
 
 const Spec = z.strictObject({
@@ -36,8 +36,9 @@ const Spec = z.strictObject({
 });
 
 export const upgradeControlPlane = defineCommand({
+  name: "upgrade-control-plane",
+  effect: "irreversible",
   spec: Spec,
-  mutates: true,
   run: async (context, spec) => {
     const fresh = new FreshSnapshot(context, spec.fresh);
     const inventory = await patiently(context, () => readInventory(context.api));
@@ -50,18 +51,19 @@ export const upgradeControlPlane = defineCommand({
     const ran: Record<string, unknown> = {};
     for (const node of spec.nodes) {
       const machine = new Machine(context, spec.machine, node, spec.target);
-      await machine.settle();
-      // `kubeadm upgrade node` does nothing where nothing is to do, and only it can tell.
+      await machine.waitForEarlierRun();
+      // `kubeadm upgrade node` always runs. It is idempotent, and only kubeadm knows whether work is left.
       if (spec.step === "apply" && (await patiently(context, () => isApplied(context, spec, node)))) {
-        context.progress(`the control plane of ${node} is at ${spec.target} already`);
+        context.progress(`the control plane of ${node} is already at ${spec.target}`);
         continue;
       }
-      await demandEtcd(context, spec, node);
+      await requireUpgradableEtcd(context, spec, node);
       await fresh.demand();
       await machine.installKubeadm();
       if (spec.step === "apply") await machine.upgrade("plan");
       // Again, because the installation can take minutes.
-      for (const warning of await demandEtcd(context, spec, node)) context.progress(describe(warning));
+      for (const warning of await requireUpgradableEtcd(context, spec, node))
+        context.progress(describe(warning));
       if (spec.step === "apply") {
         await mark(context, node, `${spec.target} begun`);
         await machine.upgrade("apply");
@@ -75,7 +77,7 @@ export const upgradeControlPlane = defineCommand({
         return [...versionFindings(now, spec.target, node), ...staticPodFindings(now, (one) => one === node)];
       });
       if (findings.length > 0)
-        throw new Refusal(`the control plane of ${node} is not at its target`, findings, { ran });
+        throw new Refusal(`the control plane of ${node} did not reach the target version`, findings, { ran });
     }
     return {
       summary: `control plane at ${spec.target}: ${spec.nodes.join(", ")}`,
@@ -85,7 +87,11 @@ export const upgradeControlPlane = defineCommand({
 });
 
 /** Throws Refusal unless etcd is healthy and can take kubeadm's step on this machine. Returns the warnings. */
-async function demandEtcd(context: Context, spec: z.output<typeof Spec>, node: string): Promise<Finding[]> {
+async function requireUpgradableEtcd(
+  context: Context,
+  spec: z.output<typeof Spec>,
+  node: string,
+): Promise<Finding[]> {
   const [inventory, kubeadm] = await patiently(context, () =>
     Promise.all([readInventory(context.api), readKubeadmConfig(context.api)]),
   );
@@ -100,9 +106,9 @@ const mark = (context: Context, node: string, value: string): Promise<void> =>
   patiently(context, () => setMark(context.api, node, APPLY_MARK, value), 500);
 
 /**
- * One that was begun here is done when it has ended with 0. Neither the API server's version nor kubeadm's ConfigMap tells: both are new
- * before kube-proxy and CoreDNS are (cmd/kubeadm/app/cmd/upgrade/apply.go, order of the phases). Where none was begun, the cluster was at
- * the target before, and is left as it is.
+ * An `apply` that this program started is done only if it exited with 0. The API server's version and kubeadm's
+ * ConfigMap prove nothing, because both change before kube-proxy and CoreDNS do (cmd/kubeadm/app/cmd/upgrade/apply.go,
+ * order of the phases). Without a mark, a cluster that is already at the target is left alone.
  */
 async function isApplied(context: Context, spec: z.output<typeof Spec>, node: string): Promise<boolean> {
   if (versionFindings(await readWhenReady(context), spec.target, node).length > 0) return false;

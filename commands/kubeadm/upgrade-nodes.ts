@@ -1,20 +1,20 @@
 /**
  * Upgrades the kubelets of a rollout stage, one node at a time: kubeadm, drain, kubelet, Ready at the new version,
- * uncordon. The first node that does not come back stops it; the nodes after it are not touched. Cannot be undone.
+ * uncordon. If a node does not come back, the remaining nodes are not touched. Cannot be undone.
  * Source: Kubernetes docs, Upgrading Linux nodes.
  */
 import { z } from "zod";
 import { judge } from "../../analysis/conditions/index.ts";
+import { SteadySpec } from "../../analysis/documents/steady.ts";
 import { uncordon } from "../../cluster/actions.ts";
 import { readInventory } from "../../cluster/inventory.ts";
-import { defineCommand, Refusal, type Context } from "../runtime/context.ts";
+import { patiently } from "../../cluster/patience.ts";
 import { drainNodes, DrainSpec } from "../drain/index.ts";
 import { FreshSnapshot, FreshSpec } from "../etcd/fresh-snapshot.ts";
-import { Machine, MachineSpec } from "./machine.ts";
-import { patiently } from "../../cluster/patience.ts";
+import { defineCommand, Refusal, type Context } from "../runtime/context.ts";
 import { holdsSteadily, type SteadyResult } from "../runtime/steady.ts";
-import { SteadySpec } from "../../analysis/documents/steady.ts";
 import { awaitRestartable, staticPodFindings } from "./health.ts";
+import { Machine, MachineSpec } from "./machine.ts";
 
 /**
  * A control plane's Node is Ready about 1 s after its kubelet restarts, and its static pods restart about 3 s later (measured
@@ -27,7 +27,7 @@ const QUIET_LOOKS = 10;
 const Spec = z.strictObject({
   target: z.string(),
   nodes: z.array(z.string()).min(1),
-  /** Of these, the ones whose control plane was upgraded before: they get a kubelet only. */
+  /** The nodes whose control plane is already upgraded. They only get a new kubelet. */
   controlPlane: z.array(z.string()),
   machine: MachineSpec,
   drain: DrainSpec.omit({ nodes: true, maxNodesAtOnce: true }),
@@ -36,8 +36,10 @@ const Spec = z.strictObject({
 });
 
 export const upgradeNodes = defineCommand({
+  name: "upgrade-nodes",
+  effect: "irreversible",
+  drains: "nodes",
   spec: Spec,
-  mutates: true,
   run: async (context, spec) => {
     const fresh = new FreshSnapshot(context, spec.fresh);
     const seen: Record<string, unknown> = {};
@@ -52,14 +54,15 @@ export const upgradeNodes = defineCommand({
 
 async function upgradeNode(context: Context, spec: z.output<typeof Spec>, node: string): Promise<unknown> {
   const machine = new Machine(context, spec.machine, node, spec.target);
-  await machine.settle();
-  if ((await patiently(context, () => judgeNode(context, spec.target, node))).length === 0) {
-    context.progress(`${node} is Ready at ${spec.target} already`);
+  await machine.waitForEarlierRun();
+  if ((await patiently(context, () => nodeFindings(context, spec.target, node))).length === 0) {
+    context.progress(`${node} is already Ready at ${spec.target}`);
     return await returnToService(context, spec, node, { already: spec.target });
   }
   await machine.installKubeadm();
   if (!spec.controlPlane.includes(node)) await machine.upgrade("node");
-  // One journal for all: a workload without a budget may still wait for substitutes of pods that were on an earlier node.
+  // All nodes share one journal, because a workload without a PodDisruptionBudget may still be waiting for the
+  // replacements of an earlier node's pods.
   const settings = { ...spec.drain, nodes: [node], maxNodesAtOnce: 1 };
   const drained = await drainNodes(context, settings, { journal: "kubelets" });
   if (spec.controlPlane.includes(node)) await awaitRestartable(context, node, spec.fresh.etcd, spec.verify);
@@ -74,7 +77,7 @@ async function returnToService(
   node: string,
   seen: Readonly<Record<string, unknown>>,
 ): Promise<unknown> {
-  const kubelet = await holdsSteadily(context, spec.verify, () => judgeNode(context, spec.target, node));
+  const kubelet = await holdsSteadily(context, spec.verify, () => nodeFindings(context, spec.target, node));
   const { findings } =
     kubelet.findings.length === 0 && spec.controlPlane.includes(node)
       ? await awaitStaticPods(context, node, spec.verify.timeoutSeconds)
@@ -103,7 +106,7 @@ function awaitStaticPods(context: Context, node: string, timeoutSeconds: number)
 }
 
 /** Returns the reasons why this node does not count as upgraded. */
-async function judgeNode(context: Context, target: string, node: string) {
+async function nodeFindings(context: Context, target: string, node: string) {
   const inventory = await readInventory(context.api);
   const one = { ...inventory, nodes: inventory.nodes.filter((live) => live.name === node) };
   return [

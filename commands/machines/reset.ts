@@ -8,14 +8,22 @@
  */
 import type { V1Node } from "@kubernetes/client-node";
 import { RESET_AT } from "../../analysis/conditions/server/volumes.ts";
-import { hold, type Finding } from "../../analysis/finding.ts";
-import { deleteNode, setMark } from "../../cluster/actions.ts";
-import { Refusal, type Context } from "../runtime/context.ts";
-import { patiently } from "../../cluster/patience.ts";
-import { holdsSteadily } from "../runtime/steady.ts";
 import type { SteadySpec } from "../../analysis/documents/steady.ts";
-import { Talosctl, TalosError, type TalosAccess } from "../../cluster/talos/talosctl.ts";
+import { defineRule, type Finding } from "../../analysis/finding.ts";
+import { deleteNode, setMark } from "../../cluster/actions.ts";
+import { patiently } from "../../cluster/patience.ts";
 import type { MachineRef } from "../../cluster/talos/machines.ts";
+import { Talosctl, TalosError, type TalosAccess } from "../../cluster/talos/talosctl.ts";
+import type { Context } from "../runtime/context.ts";
+import { waitOrRefuse } from "../runtime/steady.ts";
+
+const RESET_UNFINISHED = defineRule({
+  code: "RESET-UNFINISHED",
+  severity: "hold",
+  rule: "a reset must be seen to finish, because talosctl returns before it starts and it can still fail",
+  repair:
+    "read `talosctl dmesg` or the machine's console, then run `pulumi up` again. Keep the machine on while it is a member of etcd",
+});
 
 /** With labels Talos wipes only these partitions. Without them it wipes the whole system disk. */
 const FLAGS = [
@@ -49,7 +57,7 @@ export class MachineReset {
     );
   }
 
-  /** Records on the Node that the machine may be silent from now on. */
+  /** Records on the Node that the machine may be unreachable from now on. */
   async mark(): Promise<void> {
     const { api, now } = this.#context;
     if ((await this.node()) === null) return;
@@ -68,34 +76,26 @@ export class MachineReset {
 
   /**
    * Waits until the machine is off, then deletes its Node.
-   * @param more  checked once the machine is silent
+   * @param more  further conditions, checked once the machine has stopped answering
    * @throws Refusal after the time limit
    */
   async finish(steady: SteadySpec, more?: () => Promise<readonly Finding[]>): Promise<void> {
-    const { findings } = await holdsSteadily(this.#context, steady, async () => {
+    const failure = `the reset of ${this.#machine.node} has not finished; its Node was not deleted`;
+    await waitOrRefuse(this.#context, steady, failure, async () => {
       if (await this.answers()) return [this.unfinished("still answers on port 50000")];
       // A broken network or an expired talosconfig makes every machine look off.
       if (!(await this.answers(this.#stays)))
         return [this.unfinished(`may still run: talosctl cannot reach ${this.#stays} either`)];
       return (await more?.()) ?? [];
     });
-    if (findings.length > 0)
-      throw new Refusal(
-        `the reset of ${this.#machine.node} has not finished; its Node was not deleted`,
-        findings,
-      );
     await this.#deleteNode();
   }
 
   unfinished(message: string): Finding {
     const { address } = this.#machine;
-    return hold(
-      "RESET-UNFINISHED",
-      `machine ${address}`,
-      message,
-      "talosctl returns before a reset starts, and the reset can still fail",
-      `read talosctl --nodes ${address} dmesg or the machine's console, then run pulumi up again. Keep the machine on while it is a member of etcd`,
-    );
+    return RESET_UNFINISHED(`machine ${address}`, message, {
+      repair: `read talosctl --nodes ${address} dmesg or the machine's console, then run \`pulumi up\` again. Keep the machine on while it is a member of etcd`,
+    });
   }
 
   /** Deletes by UID, because a new Node may have the same name. */

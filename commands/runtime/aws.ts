@@ -1,7 +1,7 @@
-/** What commands that work on both sides, Kubernetes and AWS, share. */
+/** Helpers for commands that work on both Kubernetes and AWS. */
 import type { AwsFacts, GroupFacts, TargetGroupFacts } from "../../analysis/aws.ts";
-import { vpcFindings } from "../../analysis/conditions/vpc/selection.ts";
-import type { Finding } from "../../analysis/finding.ts";
+import { NODE_PLACE_UNKNOWN, vpcFindings } from "../../analysis/conditions/vpc/selection.ts";
+import { TARGET_GROUP_ABSENT } from "../../analysis/conditions/vpc/traffic.ts";
 import type { Inventory } from "../../analysis/inventory.ts";
 import {
   placesKnown,
@@ -11,10 +11,11 @@ import {
   type Workers,
 } from "../../analysis/vpc/select.ts";
 import type { AwsAccess } from "../../cluster/aws/access.ts";
-import { openAws, type AwsSide } from "../../cluster/aws/side.ts";
+import { openAws } from "../../cluster/aws/open.ts";
+import type { AwsSide } from "../../cluster/aws/side.ts";
 import { Refusal, type Context } from "./context.ts";
 
-/** Opens the AWS side for one command. */
+/** Opens the AWS clients for the duration of `work`. */
 export async function withAws<T>(
   context: Context,
   access: AwsAccess,
@@ -28,41 +29,41 @@ export async function withAws<T>(
   }
 }
 
-/** Throws Refusal where nobody can say which nodes are meant: the VPC is not there, or its name is that of several. */
+/** Throws Refusal if the selection is ambiguous, because no VPC or several VPCs have that name. */
 export function selectWorkers(inventory: Inventory, facts: AwsFacts, question: WorkerQuestion): Workers {
   const findings = vpcFindings(vpcsNamed(facts, question.vpc).length, question.vpc);
-  if (!placesKnown(inventory)) findings.push(PLACES_UNKNOWN);
+  if (!placesKnown(inventory))
+    findings.push(
+      NODE_PLACE_UNKNOWN("nodes", "were read without their provider IDs", {
+        severity: "refuse",
+        repair: "this is a bug in cluster-migration; please report it",
+      }),
+    );
   if (findings.length > 0)
-    throw new Refusal(`the workers in VPC ${question.vpc} cannot be told: nothing was changed`, findings);
+    throw new Refusal(
+      `the workers in VPC ${question.vpc} cannot be identified; nothing was changed`,
+      findings,
+    );
   return workersOf(inventory, facts, question);
 }
 
-const PLACES_UNKNOWN: Finding = {
-  code: "NODE-PLACE-UNKNOWN",
-  severity: "refuse",
-  subject: "nodes",
-  message: "were read without their provider ids",
-  rule: "which VPC a node is in is told by its spec.providerID",
-  repair: "this is a fault of the program: report it",
-};
-
-/** By its name, which is unique in a region. Throws Refusal when it is not there. */
+/** Target group names are unique in a region. Throws Refusal if the group does not exist. */
 export function targetGroupNamed(facts: Pick<AwsFacts, "targetGroups">, name: string): TargetGroupFacts {
   const found = facts.targetGroups.find((group) => group.name === name);
   if (found !== undefined) return found;
   throw new Refusal("nothing was changed", [
-    {
-      code: "TARGET-GROUP-ABSENT",
-      severity: "refuse",
-      subject: `target group ${name}`,
-      message: `is not in the VPCs of the cluster; there are: ${facts.targetGroups.map((one) => one.name).join(", ") || "none"}`,
-      rule: "it stands from an earlier stage on",
-      repair: "pulumi up at the stage that makes it; compare its name with the config",
-    },
+    TARGET_GROUP_ABSENT(
+      `target group ${name}`,
+      `does not exist in the cluster's VPCs; found: ${facts.targetGroups.map((one) => one.name).join(", ") || "none"}`,
+      {
+        severity: "refuse",
+        repair: "run `pulumi up` at the stage that creates it, and compare its name with the config",
+      },
+    ),
   ]);
 }
 
-/** Instances of the groups that a target group is attached to, in service. */
+/** Returns the in-service instances of the Auto Scaling groups that a target group is attached to. */
 export const inServiceOf = (groups: readonly GroupFacts[], targetGroupArn: string): string[] =>
   groups
     .filter(({ targetGroupArns }) => targetGroupArns.includes(targetGroupArn))

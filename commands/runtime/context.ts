@@ -1,53 +1,64 @@
-/** What every command is given, and how it says no. */
+/** How a command is defined, what it receives, and how it refuses. */
+import type { CommandDocument } from "../../analysis/documents/command.ts";
 import type { Finding } from "../../analysis/finding.ts";
 import type { Api } from "../../cluster/api.ts";
-import type { CommandDocument } from "../../analysis/documents/command.ts";
 import type { z } from "zod";
 
 export interface Context {
   readonly document: CommandDocument;
-  /** What an earlier command printed that this one is bound to; null when there is none. */
+  /** The output of the earlier command that this one is bound to, or null. */
   readonly input: unknown;
   readonly api: Api;
-  /** Aborted when the engine, the user or a lost lock says stop. Long work looks at it between steps. */
+  /** Aborted by the engine, by the user, or when the lock is lost. Long work checks it between steps. */
   readonly signal: AbortSignal;
-  /** One line for people, while it happens. */
+  /** Prints one line of progress. */
   readonly progress: (line: string) => void;
   readonly now: () => Date;
-  /** Writes an artefact below `out`, whole or not at all. Returns its path as the documents name it. */
+  /** Writes an artefact atomically under `out`. Returns its path, which starts with `out`. */
   readonly artefact: (name: string, text: string) => Promise<string>;
-  /** Path of a file or folder below `out`, its folder made. */
+  /** Returns a path under `out`, and creates its parent folder. */
   readonly path: (...parts: string[]) => Promise<string>;
 }
 
 export interface Outcome {
-  /** One sentence: what is true now. */
+  /** One sentence that describes the result. */
   readonly summary: string;
-  /** What was looked at and seen: goes into the evidence. */
+  /** Observations for the evidence file. */
   readonly seen: Readonly<Record<string, unknown>>;
   /** Facts that later commands are bound to; they become outputs of the stack. */
   readonly facts?: Readonly<Record<string, unknown>>;
 }
 
 export interface CommandDefinition<Spec extends z.ZodType = z.ZodType> {
+  /** The name in documents and in the names of resources. */
+  readonly name: string;
+  /**
+   * - `looks`: only reads, and needs no gate.
+   * - `records`: leaves the cluster alone, but its result counts only after the gate, such as a snapshot or a wait for a TTL.
+   * - `changes`: changes the cluster or a machine.
+   * - `irreversible`: makes a change that cannot be undone, whatever its document says.
+   */
+  readonly effect: "looks" | "records" | "changes" | "irreversible";
+  /** A flag in the spec that makes the command irreversible. */
+  readonly irreversibleIf?: string;
+  /** How the spec selects the nodes that the command empties: by name, as a VPC's workers, or as a member's machines. */
+  readonly drains?: "nodes" | "workers" | "member";
   readonly spec: Spec;
-  /** Changes the cluster or a machine: runs under the lock, one at a time on a cluster. */
-  readonly mutates: boolean;
-  /** It ends nodes itself: one that was reviewed and is gone is told by the command, and no reason to refuse. */
+  /** The command removes nodes itself, so it reports a reviewed node that is gone instead of refusing. */
   readonly endsNodes?: boolean;
-  /** How long it waits for an API server that is away when it starts; by default as long as `patiently` does. */
+  /** How long to wait at the start for an unavailable API server. Defaults to the limit of `patiently`. */
   readonly patienceSeconds?: (spec: z.output<Spec>) => number;
   readonly run: (context: Context, spec: z.output<Spec>) => Promise<Outcome>;
 }
 
-/** Keeps the spec's type while the registry forgets it. */
+/** Checks `run` against the spec's type, then erases that type for the registry. */
 export function defineCommand<Spec extends z.ZodType>(
   definition: CommandDefinition<Spec>,
 ): CommandDefinition {
   return definition;
 }
 
-/** A command says no: nothing (more) is changed. Carries all reasons, and what was seen, for the evidence. */
+/** Thrown when a command refuses to make any further change. Its findings and observations go into the evidence. */
 export class Refusal extends Error {
   readonly findings: readonly Finding[];
   readonly seen: Readonly<Record<string, unknown>>;

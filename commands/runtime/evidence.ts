@@ -1,8 +1,8 @@
-/** Evidence: what was looked at, what was seen, when, and a checksum. One file a run; earlier runs are kept. */
+/** Evidence records what a command observed and when. Each run writes its own file, and earlier files are kept. */
 import { readdir, readFile } from "node:fs/promises";
 import path from "node:path";
-import type { Finding } from "../../analysis/finding.ts";
 import type { CommandDocument, CommandResult } from "../../analysis/documents/command.ts";
+import type { Finding } from "../../analysis/finding.ts";
 import { sha256, writeWhole } from "./files.ts";
 
 export interface EvidenceBody {
@@ -16,7 +16,7 @@ export interface EvidenceBody {
   readonly finishedAt: Date;
 }
 
-/** All evidence below a folder of artefacts, the latest first. */
+/** Reads all evidence under `out`, newest first. */
 export async function latestEvidence(
   out: string,
 ): Promise<{ readonly file: string; readonly body: unknown }[]> {
@@ -37,7 +37,7 @@ export async function latestEvidence(
   return read.sort((a, b) => (b.body.finishedAt ?? "").localeCompare(a.body.finishedAt ?? ""));
 }
 
-/** @returns where it is, relative to the project as `out` is, and the SHA-256 of the file's bytes */
+/** @returns the file's path (relative to the project, like `out`) and its SHA-256 */
 export async function writeEvidence(
   document: CommandDocument,
   body: EvidenceBody,

@@ -1,4 +1,4 @@
-/** Files that are whole or not there: written beside, synced, renamed. */
+/** Atomic file writes (write a temporary file, sync, rename) and checksums. */
 import { createHash } from "node:crypto";
 import { createReadStream } from "node:fs";
 import { mkdir, open, rename } from "node:fs/promises";
@@ -7,15 +7,15 @@ import { pipeline } from "node:stream/promises";
 
 export async function writeWhole(file: string, text: string): Promise<void> {
   await mkdir(path.dirname(file), { recursive: true });
-  const beside = `${file}.${process.pid}.part`;
-  const handle = await open(beside, "w", 0o644);
+  const temporary = `${file}.${process.pid}.part`;
+  const handle = await open(temporary, "w", 0o644);
   try {
     await handle.writeFile(text, "utf8");
     await handle.sync();
   } finally {
     await handle.close();
   }
-  await rename(beside, file);
+  await rename(temporary, file);
 }
 
 export function sha256(text: string): string {

@@ -1,14 +1,30 @@
-/** What was reviewed is what is changed: cluster and node identities are read again before a command does anything. */
+/** Confirms that the cluster, its nodes and its etcd are still the ones that were reviewed. */
 import type { V1Node } from "@kubernetes/client-node";
-import { refuse, type Finding } from "../../analysis/finding.ts";
+import { BOUND_CLUSTER, BOUND_NODE } from "../../analysis/documents/bound.ts";
+import type { CommandDocument } from "../../analysis/documents/command.ts";
+import { defineRule, type Finding } from "../../analysis/finding.ts";
 import type { Api } from "../../cluster/api.ts";
 import { sideBySide } from "../../cluster/side-by-side.ts";
-import type { CommandDocument } from "../../analysis/documents/command.ts";
+
+const BOUND_INSTANCE = defineRule({
+  code: "BOUND-INSTANCE",
+  severity: "refuse",
+  rule: "a plan is bound to the instances behind the nodes that it touches, because a new instance can take over a Node",
+  repair: "run the preview again, and check which instance now backs the node",
+});
+
+const BOUND_ETCD = defineRule({
+  code: "BOUND-ETCD",
+  severity: "refuse",
+  rule: "an irreversible step is bound to the etcd members that were reviewed, because a snapshot of another cluster cannot undo it",
+  repair:
+    "run the preview again, and check that the members are the expected ones: etcdctl member list -w table",
+});
 
 /** Hundreds of nodes may be bound. */
 const REQUESTS_AT_ONCE = 16;
 
-/** @param nodesMayBeGone  then only a node of the same name and another UID is a finding */
+/** @param nodesMayBeGone  accept a missing node, but still report one with the same name and a different UID */
 export async function identityFindings(
   api: Api,
   bound: CommandDocument["bound"],
@@ -19,14 +35,9 @@ export async function identityFindings(
     const system = await api.get<{ metadata?: { uid?: string } }>("/api/v1/namespaces/kube-system");
     const uid = system.metadata?.uid ?? "";
     if (uid !== bound.clusterUid) {
-      findings.push({
-        code: "BOUND-CLUSTER",
-        severity: "refuse",
-        subject: `cluster at ${api.server}`,
-        message: `its identity is ${uid}, reviewed was ${bound.clusterUid}`,
-        rule: "a plan is bound to the UID of the cluster's namespace kube-system",
-        repair: "point cluster.kubeconfig and cluster.context to the cluster of this stack",
-      });
+      findings.push(
+        BOUND_CLUSTER(`cluster at ${api.server}`, `has UID ${uid}, but ${bound.clusterUid} was reviewed`),
+      );
     }
   }
   const nodes = await sideBySide(Object.entries(bound.nodes), REQUESTS_AT_ONCE, async ([name, uid]) => ({
@@ -40,17 +51,11 @@ export async function identityFindings(
       findings.push(...machineFindings(name, bound.instances?.[name], live.spec?.providerID));
       continue;
     }
-    findings.push({
-      code: "BOUND-NODE",
-      severity: "refuse",
-      subject: `Node ${name}`,
-      message:
-        live === null
-          ? "is gone since the review"
-          : `is another node than reviewed (UID ${live.metadata?.uid ?? "none"}, reviewed ${uid})`,
-      rule: "a plan is bound to the UIDs of the nodes it touches: a name alone may be reused",
-      repair: "review the plan again: the inventory no longer fits this cluster",
-    });
+    const message =
+      live === null
+        ? "was deleted after the review"
+        : `was replaced after the review (UID ${live.metadata?.uid ?? "none"}, reviewed ${uid})`;
+    findings.push(BOUND_NODE(`Node ${name}`, message));
   }
   return findings;
 }
@@ -58,24 +63,21 @@ export async function identityFindings(
 function machineFindings(name: string, reviewed: string | undefined, live: string | undefined): Finding[] {
   if (reviewed === undefined || reviewed === live) return [];
   return [
-    refuse(
-      "BOUND-INSTANCE",
+    BOUND_INSTANCE(
       `Node ${name}`,
-      `stands for another machine than reviewed (${live ?? "none"}, reviewed ${reviewed})`,
-      "a plan is bound to the instances behind the nodes it touches: a new one may take over a Node",
-      "preview again, and look at what the node has become",
+      `now belongs to a different machine (${live ?? "none"}, reviewed ${reviewed})`,
     ),
   ];
 }
 
-/** Ids in hexadecimal. */
+/** The IDs are hexadecimal. */
 export interface EtcdIdentity {
   readonly endpoint: string;
   readonly clusterId: string;
   readonly memberId: string;
 }
 
-/** @param live  of every endpoint that answers; that all do is for the gate to say */
+/** @param live  the endpoints that answered. The gate checks that all of them do. */
 export function etcdFindings(
   reviewed: CommandDocument["bound"]["etcd"],
   live: readonly EtcdIdentity[],
@@ -86,12 +88,9 @@ export function etcdFindings(
       ({ clusterId, memberId }) => clusterId !== reviewed.clusterId || !reviewed.members.includes(memberId),
     )
     .map(({ endpoint, clusterId, memberId }) =>
-      refuse(
-        "BOUND-ETCD",
+      BOUND_ETCD(
         `etcd ${endpoint}`,
-        `is member ${memberId} of cluster ${clusterId}, reviewed were ${reviewed.members.join(", ")} of ${reviewed.clusterId}`,
-        "what cannot be undone is bound to the members of etcd: a snapshot of another cluster is no way back",
-        "preview again, and see whether these are the members that should be there: etcdctl member list -w table",
+        `is member ${memberId} of cluster ${clusterId}, but members ${reviewed.members.join(", ")} of ${reviewed.clusterId} were reviewed`,
       ),
     );
 }

@@ -1,9 +1,10 @@
 /**
- * One line for each thing that happens to a pod, on disk before the next thing is done: so that a drain that was killed
- * knows what it has asked for, and the evidence of every eviction outlives the process that made it.
+ * A write-ahead journal. Each event is on disk before the next step starts, so a killed drain knows which evictions it
+ * requested, and their evidence survives the process.
  */
 import { appendFile, mkdir, readFile } from "node:fs/promises";
 import path from "node:path";
+import { parseJson } from "../../analysis/support/json.ts";
 
 export interface Entry {
   readonly at: string;
@@ -13,13 +14,13 @@ export interface Entry {
   readonly uid: string;
   /** Kind and name of the controller, or null. */
   readonly owner: string | null;
-  /** State of each budget on the pod at that moment, e.g. `web-pdb: 1 allowed, 3 healthy, 2 wanted`. */
+  /** State of each PodDisruptionBudget on the pod at that moment, e.g. `web-pdb: 1 allowed, 3 healthy, 2 wanted`. */
   readonly budgets: readonly string[];
-  /** Where there is none: how many pods of its workload were Ready at one time since the drain began. */
+  /** For a pod without a budget: how many pods of its workload were Ready at the same time since the drain began. */
   readonly ready?: number;
 }
 
-/** One JSON object a line. */
+/** One JSON object per line. */
 export class Journal<Line> {
   readonly file: string;
   readonly entries: Line[];
@@ -37,7 +38,7 @@ export class Journal<Line> {
       if ((error as NodeJS.ErrnoException).code === "ENOENT") return "";
       throw error;
     });
-    // A kill may have cut the last line short: what comes next begins on a line of its own.
+    // A kill may have truncated the last line, so start a new one.
     if (text !== "" && !text.endsWith("\n")) await appendFile(file, "\n", { flush: true });
     const entries = text.split("\n").flatMap((line) => parseLine<Line>(line));
     return new Journal<Line>(file, entries);
@@ -47,8 +48,8 @@ export class Journal<Line> {
   async write(entry: Line): Promise<void> {
     this.entries.push(entry);
     this.#pending += `${JSON.stringify(entry)}\n`;
-    // One write at a time, so that lines of evictions that run side by side never mix; what piles up meanwhile is
-    // synced together, or a slow disk would set the pace of the drain.
+    // Writes are serialised, so lines of concurrent evictions never mix. Lines that queue up are synced together, or a
+    // slow disk would throttle the drain.
     this.#writing = this.#writing.then(() => this.#flush());
     await this.#writing;
   }
@@ -56,17 +57,13 @@ export class Journal<Line> {
   async #flush(): Promise<void> {
     const text = this.#pending;
     this.#pending = "";
-    // Empty when an earlier write of the queue took this one's line with it. `flush` syncs before it resolves.
+    // The text is empty if an earlier write already included this line. `flush` syncs before it resolves.
     if (text !== "") await appendFile(this.file, text, { flush: true });
   }
 }
 
-/** A line cut off by a kill is passed over: what it spoke of was not done yet, or is asked again with the same UID. */
+/** Skips a truncated line. Its step either never ran, or is requested again with the same UID. */
 function parseLine<Line>(line: string): Line[] {
-  if (line.trim() === "") return [];
-  try {
-    return [JSON.parse(line) as Line];
-  } catch {
-    return [];
-  }
+  const parsed = parseJson(line);
+  return parsed.ok ? [parsed.value as Line] : [];
 }

@@ -1,16 +1,24 @@
-/** What surrounds every command: history guard, identity, lock, artefacts. The command itself sees only its context. */
+/** Wraps every command in the history guard, the identity check and the lock, and builds its context. */
 import { mkdir } from "node:fs/promises";
 import path from "node:path";
-import { describe, type Finding } from "../../analysis/finding.ts";
-import type { Api } from "../../cluster/api.ts";
-import { acquireLease, type Held } from "../../cluster/lease.ts";
-import { parseStrict } from "../../config/problems.ts";
-import { pause, throwIfStopped } from "../../cluster/interrupt.ts";
-import { Refusal, type CommandDefinition, type Context, type Outcome } from "./context.ts";
 import { INPUT_VARIABLE, type CommandDocument } from "../../analysis/documents/command.ts";
+import { defineRule, describe } from "../../analysis/finding.ts";
+import type { Api } from "../../cluster/api.ts";
+import { pause, throwIfStopped } from "../../cluster/interrupt.ts";
+import { acquireLease, type Held } from "../../cluster/lease.ts";
+import { patiently } from "../../cluster/patience.ts";
+import { parseStrict } from "../../config/problems.ts";
+import { Refusal, type CommandDefinition, type Context, type Outcome } from "./context.ts";
 import { sha256, writeWhole } from "./files.ts";
 import { identityFindings } from "./identity.ts";
-import { patiently } from "../../cluster/patience.ts";
+
+const STAGE_HISTORY = defineRule({
+  code: "STAGE-HISTORY",
+  severity: "refuse",
+  rule: "the commands of an applied stage never run again once the stack has moved past it",
+  repair:
+    "restore the stack's state from your last `pulumi stack export` with `pulumi stack import`, or go back to that stage if possible",
+});
 
 export async function run(
   document: CommandDocument,
@@ -18,12 +26,15 @@ export async function run(
   api: Api,
   stop: AbortSignal,
   progress: (line: string) => void,
-  /** Filled with what the command wrote, also when it fails later: name and SHA-256. */
+  /** Receives the name and SHA-256 of each artefact, even if the command fails later. */
   artefacts: Record<string, string>,
 ): Promise<Outcome> {
   if (document.history)
-    throw new Refusal(`'${document.stage}' is past: its commands do not run again`, [
-      historyFinding(document),
+    throw new Refusal(`stage '${document.stage}' was already applied, so its commands do not run again`, [
+      STAGE_HISTORY(
+        `${document.stage}/${document.command}`,
+        "belongs to an applied stage, but Pulumi started it again because it is missing from the stack's state",
+      ),
     ]);
   const spec = parseStrict(definition.spec, document.spec, "spec");
   if (!spec.ok) throw new Error(spec.problems.map(describe).join("\n"));
@@ -48,14 +59,14 @@ export async function run(
       return file;
     },
   };
-  let held: Held | undefined;
+  let lease: Held | undefined;
   const retried = <T>(work: () => Promise<T>): Promise<T> =>
     patiently(context, work, 1_000, definition.patienceSeconds?.(spec.value));
   try {
-    // Before the lock: nothing is written to a cluster that was not reviewed, not even a lease.
-    await retried(() => demandIdentity(api, document, definition));
-    if (definition.mutates) {
-      held = await acquireLease(api, {
+    // This comes before the lock, so that not even a Lease is written to a cluster that was not reviewed.
+    await retried(() => requireIdentity(api, document, definition));
+    if (definition.effect === "changes" || definition.effect === "irreversible") {
+      lease = await acquireLease(api, {
         retried,
         what: `${document.stack}@${document.stage}`,
         progress,
@@ -65,43 +76,30 @@ export async function run(
         },
         wait: (milliseconds) => pause(milliseconds, signal),
       });
-      // And after it: the wait may have been long.
-      await retried(() => demandIdentity(api, document, definition));
+      // Check again, because the wait for the lock may have been long.
+      await retried(() => requireIdentity(api, document, definition));
     }
     return await definition.run(context, spec.value);
   } catch (error) {
-    // Calls that are under way when the signal fires end with its reason.
+    // Requests in flight reject with the signal's reason.
     if (signal.aborted && error === signal.reason) throwIfStopped(signal);
     throw error;
   } finally {
-    // An API that is away must not hide why the command ended; the lease then runs out by itself.
-    await held?.release().catch(() => undefined);
+    // An unavailable API must not hide why the command ended. The Lease then simply expires.
+    await lease?.release().catch(() => undefined);
   }
 }
 
-async function demandIdentity(
+async function requireIdentity(
   api: Api,
   document: CommandDocument,
   { endsNodes = false }: CommandDefinition,
 ): Promise<void> {
   const findings = await identityFindings(api, document.bound, endsNodes);
   if (findings.length === 0) return;
-  throw new Refusal("this is not the cluster, or these are not the nodes, that were reviewed", findings);
+  throw new Refusal("the cluster or its nodes differ from those that were reviewed", findings);
 }
 
 function readInput(text: string | undefined): unknown {
   return text === undefined || text === "" ? null : (JSON.parse(text) as unknown);
-}
-
-function historyFinding(document: CommandDocument): Finding {
-  return {
-    code: "STAGE-HISTORY",
-    severity: "refuse",
-    subject: `${document.stage}/${document.command}`,
-    message:
-      "the engine asks for a command of a stage that was applied before: the stack's state has lost it",
-    rule: "the commands of an applied stage never run again while the stack is further on",
-    repair:
-      "restore the stack's state from your last `pulumi stack export` (`pulumi stack import`), or go back to that stage if that is possible",
-  };
 }

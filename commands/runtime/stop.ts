@@ -1,8 +1,8 @@
 /**
- * When to stop: at a signal, and when the process that started this command is gone. A `pulumi up` that was killed
- * can't tell its commands; an orphan that went on would work on a cluster that nobody watches.
+ * A command stops on a signal, or when its parent process is gone. A killed `pulumi up` cannot notify its commands,
+ * and an orphan must not keep changing the cluster unattended.
  */
-const LOOK_MS = 500;
+const POLL_MS = 500;
 
 export function stopSignal(): AbortSignal {
   const controller = new AbortController();
@@ -17,6 +17,6 @@ export function stopSignal(): AbortSignal {
   const parent = process.ppid;
   setInterval(() => {
     if (process.ppid !== parent) stop("the process that started this command is gone");
-  }, LOOK_MS).unref();
+  }, POLL_MS).unref();
   return controller.signal;
 }

@@ -1,55 +1,75 @@
 /**
- * V5: before externalTrafficPolicy goes to `Local` the targets without an ingress pod are deregistered and drained, since
- * their nodes drop what arrives from that moment on; afterwards all are registered again, and the health checks decide.
+ * With externalTrafficPolicy `Local`, a node without an ingress pod drops traffic (V5). `narrow-targets` deregisters
+ * and drains those nodes before the switch. `widen-targets` registers them again afterwards, and health checks take
+ * over.
  * Sources: Kubernetes docs, "Traffic policies"; ELB API reference, DeregisterTargets and RegisterTargets.
  */
 import type { V1Node, V1Pod, V1Service } from "@kubernetes/client-node";
 import { z } from "zod";
 import type { TargetFacts } from "../../analysis/aws.ts";
-import { isServing, servicePods } from "../../analysis/conditions/services.ts";
-import type { Finding } from "../../analysis/finding.ts";
+import { SERVICE_ABSENT, isServing, servicePods } from "../../analysis/conditions/services.ts";
+import { TARGETS_LEFT, TARGETS_UNHEALTHY } from "../../analysis/conditions/vpc/traffic.ts";
+import { defineRule, type Finding } from "../../analysis/finding.ts";
 import { instanceIdOf } from "../../analysis/vpc/select.ts";
 import { AwsAccess } from "../../cluster/aws/access.ts";
 import { AwsError } from "../../cluster/aws/error.ts";
 import type { AwsSide } from "../../cluster/aws/side.ts";
+import { pause } from "../../cluster/interrupt.ts";
 import { nodeFacts, podFacts } from "../../cluster/inventory.ts";
+import { patiently } from "../../cluster/patience.ts";
 import { inServiceOf, targetGroupNamed, withAws } from "../runtime/aws.ts";
 import { defineCommand, Refusal, type Context, type Outcome } from "../runtime/context.ts";
-import { pause } from "../../cluster/interrupt.ts";
-import { patiently } from "../../cluster/patience.ts";
+
+const TARGETS_NO_POD = defineRule({
+  code: "TARGETS-NO-POD",
+  severity: "refuse",
+  rule: "a target group must always keep a healthy target with a Ready ingress pod on its node",
+  repair: "run at least one ingress pod on a node of a pool with ingress: true",
+});
+
+const TARGET_MISSING = defineRule({
+  code: "TARGET-MISSING",
+  severity: "refuse",
+  rule: "every in-service instance of an attached Auto Scaling group must be registered with the target group",
+  repair: "find out what deregisters the instance, then run `pulumi up` again",
+});
 
 const Spec = z.strictObject({
   aws: AwsAccess,
-  /** Its name. */
+  /** The target group's name. */
   targetGroup: z.string(),
   namespace: z.string(),
   service: z.string(),
-  /** For the deregistration delay, and for a target to be healthy. */
+  /** Covers the deregistration delay and the wait for a healthy target. */
   timeoutSeconds: z.number().positive(),
 });
 export type TargetsSpec = z.output<typeof Spec>;
 
-const LOOK_MS = 2_000;
-/** An instance may end between the look and the call: AWS then registers none of them (ELB API reference, RegisterTargets). */
+const POLL_MS = 2_000;
+/**
+ * If one instance has terminated since it was listed, AWS rejects the whole call (ELB API reference, RegisterTargets).
+ */
 const NOT_RUNNING = new Set(["InvalidTarget", "InvalidTargetException"]);
 
 export const narrowTargets = defineCommand({
+  name: "narrow-targets",
+  effect: "changes",
   spec: Spec,
-  mutates: true,
   run: (context, spec) => withAws(context, spec.aws, (aws) => narrow(context, spec, aws)),
 });
 
 export const widenTargets = defineCommand({
+  name: "widen-targets",
+  effect: "changes",
   spec: Spec,
-  mutates: true,
   run: (context, spec) => withAws(context, spec.aws, (aws) => widen(context, spec, aws)),
 });
 
-interface Sorted {
-  /** With a Ready pod of the Service on their node. */
+interface Classified {
+  /** Registered targets whose node has a Ready pod of the Service. */
   readonly keep: readonly TargetFacts[];
   readonly healthy: readonly TargetFacts[];
-  /** Without, and registered. */
+  /** Registered targets without such a pod. */
   readonly leave: readonly TargetFacts[];
   readonly draining: readonly TargetFacts[];
 }
@@ -58,17 +78,17 @@ export async function narrow(
   context: Context,
   spec: TargetsSpec,
   aws: AwsSide,
-  lookMs = LOOK_MS,
+  pollMs = POLL_MS,
 ): Promise<Outcome> {
-  const facts = await patiently(context, () => aws.facts(), lookMs);
+  const facts = await patiently(context, () => aws.facts(), pollMs);
   const group = targetGroupNamed(facts, spec.targetGroup);
   const deadline = context.now().getTime() + spec.timeoutSeconds * 1_000;
   const deregistered = new Map<string, string>();
-  let told = "";
+  let reported = "";
   for (;;) {
-    const look = async (): Promise<Sorted> => sort(context, spec, await aws.targets(group.arn));
-    const sorted = await patiently(context, look, lookMs);
-    const { keep, healthy, leave, draining } = sorted;
+    const look = async (): Promise<Classified> => classify(context, spec, await aws.targets(group.arn));
+    const classified = await patiently(context, look, pollMs);
+    const { keep, healthy, leave, draining } = classified;
     const seen = {
       targetGroup: spec.targetGroup,
       deregistered: Object.fromEntries(deregistered),
@@ -84,92 +104,92 @@ export async function narrow(
         seen,
       };
     }
-    // The policy still is Cluster, so that every node can serve: those that were sent away have to.
+    // The policy is still `Cluster`, so the deregistered nodes can serve, and now they are needed.
     if (healthy.length === 0) {
       const back = await patiently(
         context,
         () => registerMissing(aws, group.arn, [...keep, ...leave]),
-        lookMs,
+        pollMs,
       );
       for (const id of back) deregistered.delete(id);
       if (back.length > 0)
         context.progress(`no target with a pod is healthy; registered again: ${back.join(", ")}`);
     }
     if (context.now().getTime() > deadline) {
-      const finding = keep.length === 0 ? noTarget(spec, sorted) : late(spec, sorted);
+      const finding = keep.length === 0 ? noTarget(spec, classified) : timeoutFinding(spec, classified);
       throw new Refusal(`${deregistered.size} targets were deregistered`, [finding], seen);
     }
-    // Looked at just before: what is left serves by itself, without those that go.
+    // The latest poll showed that the remaining targets can serve alone.
     if (leave.length > 0 && healthy.length > 0) {
-      await patiently(context, () => aws.deregister(group.arn, leave), lookMs);
+      await patiently(context, () => aws.deregister(group.arn, leave), pollMs);
       for (const { id } of leave) deregistered.set(id, context.now().toISOString());
       context.progress(`deregistered: ${leave.map(({ id }) => id).join(", ")}`);
     }
-    const line = waitingFor(sorted, group.deregistrationDelaySeconds);
-    if (line !== told) context.progress(line);
-    told = line;
-    await pause(lookMs, context.signal);
+    const line = waitingFor(classified, group.deregistrationDelaySeconds);
+    if (line !== reported) context.progress(line);
+    reported = line;
+    await pause(pollMs, context.signal);
   }
 }
 
-/** Registers what is missing, and leaves the rest to health checks. */
+/** Registers the missing instances. Health checks then decide which ones get traffic. */
 export async function widen(
   context: Context,
   spec: TargetsSpec,
   aws: AwsSide,
-  lookMs = LOOK_MS,
+  pollMs = POLL_MS,
 ): Promise<Outcome> {
-  const facts = await patiently(context, () => aws.facts(), lookMs);
+  const facts = await patiently(context, () => aws.facts(), pollMs);
   const { arn } = targetGroupNamed(facts, spec.targetGroup);
   const deadline = context.now().getTime() + spec.timeoutSeconds * 1_000;
   const registered = new Set<string>();
   for (;;) {
-    const targets = await patiently(context, () => aws.targets(arn), lookMs);
-    const there = targets.filter(isRegistered);
-    const missing = await patiently(context, () => registerMissing(aws, arn, there), lookMs);
-    const seen = { targetGroup: spec.targetGroup, registered: [...registered], targets: there };
+    const targets = await patiently(context, () => aws.targets(arn), pollMs);
+    const current = targets.filter(isRegistered);
+    const missing = await patiently(context, () => registerMissing(aws, arn, current), pollMs);
+    const seen = { targetGroup: spec.targetGroup, registered: [...registered], targets: current };
     if (missing.length === 0) {
       return {
         summary:
-          `target group ${spec.targetGroup}: all instances of its groups are among its ${there.length} targets, ` +
+          `target group ${spec.targetGroup}: all instances of its Auto Scaling groups are among its ${current.length} targets, ` +
           `${registered.size} registered again`,
         seen,
       };
     }
     if (context.now().getTime() > deadline) {
       const findings = missing.map((id) => notATarget(spec, id));
-      throw new Refusal("some instances are no targets", findings, seen);
+      throw new Refusal("some instances are not registered as targets", findings, seen);
     }
-    const fresh = missing.filter((id) => !registered.has(id));
-    if (fresh.length > 0) context.progress(`registered: ${fresh.join(", ")}`);
-    for (const id of fresh) registered.add(id);
-    await pause(lookMs, context.signal);
+    const added = missing.filter((id) => !registered.has(id));
+    if (added.length > 0) context.progress(`registered: ${added.join(", ")}`);
+    for (const id of added) registered.add(id);
+    await pause(pollMs, context.signal);
   }
 }
 
-/** @returns instances in service of the target group's groups that were no targets: they have been registered */
+/** Registers the attached Auto Scaling groups' in-service instances that are not targets, and returns their IDs. */
 async function registerMissing(
   aws: AwsSide,
   arn: string,
   registered: readonly TargetFacts[],
 ): Promise<readonly string[]> {
-  const there = new Set(registered.map(({ id }) => id));
-  const missing = inServiceOf(await aws.groups(), arn).filter((id) => !there.has(id));
+  const known = new Set(registered.map(({ id }) => id));
+  const missing = inServiceOf(await aws.groups(), arn).filter((id) => !known.has(id));
   return missing.length === 0 ? [] : await registerRunning(aws, arn, missing);
 }
 
-/** One that has ended since the look must not keep the others out. @returns those that were taken */
+/** Falls back to one call per instance, so a terminated one cannot block the others. Returns the accepted IDs. */
 async function registerRunning(
   aws: AwsSide,
   arn: string,
   ids: readonly string[],
 ): Promise<readonly string[]> {
-  const isEnded = (error: unknown): boolean => error instanceof AwsError && NOT_RUNNING.has(error.code);
+  const isNotRunning = (error: unknown): boolean => error instanceof AwsError && NOT_RUNNING.has(error.code);
   try {
     await aws.register(arn, ids);
     return ids;
   } catch (error) {
-    if (!isEnded(error)) throw error;
+    if (!isNotRunning(error)) throw error;
   }
   const done: string[] = [];
   for (const id of ids) {
@@ -177,17 +197,21 @@ async function registerRunning(
       await aws.register(arn, [id]);
       done.push(id);
     } catch (error) {
-      if (!isEnded(error)) throw error;
+      if (!isNotRunning(error)) throw error;
     }
   }
   return done;
 }
 
-/** One may be registered and `unused` for other reasons, such as a zone that the load balancer is not in. */
+/** A registered target can be `unused` too, for example in a zone that the load balancer does not cover. */
 export const isRegistered = ({ state, reason }: TargetFacts): boolean =>
   state !== "draining" && !(state === "unused" && reason === "Target.NotRegistered");
 
-async function sort(context: Context, spec: TargetsSpec, targets: readonly TargetFacts[]): Promise<Sorted> {
+async function classify(
+  context: Context,
+  spec: TargetsSpec,
+  targets: readonly TargetFacts[],
+): Promise<Classified> {
   const { api } = context;
   const { namespace, service } = spec;
   const [found, nodes, pods] = await Promise.all([
@@ -195,7 +219,10 @@ async function sort(context: Context, spec: TargetsSpec, targets: readonly Targe
     api.list<V1Node>("/api/v1/nodes"),
     api.list<V1Pod>(`/api/v1/namespaces/${namespace}/pods`),
   ]);
-  if (found === null) throw new Refusal("nothing more was changed", [serviceAbsent(spec)]);
+  if (found === null)
+    throw new Refusal("nothing more was changed", [
+      SERVICE_ABSENT(`Service ${namespace}/${service}`, "does not exist"),
+    ]);
   const selector = found.spec?.selector ?? {};
   const serving = new Set(
     servicePods({ pods: pods.items.map(podFacts) }, { namespace, selector })
@@ -218,7 +245,7 @@ async function sort(context: Context, spec: TargetsSpec, targets: readonly Targe
   };
 }
 
-function waitingFor({ keep, healthy, leave, draining }: Sorted, delaySeconds: number): string {
+function waitingFor({ keep, healthy, leave, draining }: Classified, delaySeconds: number): string {
   if (healthy.length === 0)
     return `waiting: none of the ${keep.length} targets with a pod is healthy (${stateText(keep)}); ${leave.length} others stay registered until then`;
   return `${healthy.length} of ${keep.length} targets with a pod are healthy; ${draining.length + leave.length} are draining (up to ${delaySeconds} s)`;
@@ -227,50 +254,32 @@ function waitingFor({ keep, healthy, leave, draining }: Sorted, delaySeconds: nu
 const stateText = (targets: readonly TargetFacts[]): string =>
   targets.map(({ id, state, reason }) => `${id} ${state}${reason === null ? "" : ` ${reason}`}`).join(", ");
 
-const RULE = "never below one healthy target with a Ready pod on its node";
-
-function noTarget({ targetGroup, namespace, service }: TargetsSpec, { leave }: Sorted): Finding {
-  return {
-    code: "TARGETS-NO-POD",
-    severity: "refuse",
-    subject: `target group ${targetGroup}`,
-    message: `none of its ${leave.length} targets has a Ready pod of Service ${namespace}/${service} on its node`,
-    rule: RULE,
-    repair: `see where its pods run (kubectl -n ${namespace} get pods -o wide): at least one has to be on a node of a pool with ingress: true`,
-  };
+function noTarget({ targetGroup, namespace, service }: TargetsSpec, { leave }: Classified): Finding {
+  return TARGETS_NO_POD(
+    `target group ${targetGroup}`,
+    `none of its ${leave.length} targets has a Ready pod of Service ${namespace}/${service} on its node`,
+    {
+      repair: `check where the pods run (kubectl -n ${namespace} get pods -o wide); at least one must be on a node of a pool with ingress: true`,
+    },
+  );
 }
 
-function late(
+function timeoutFinding(
   { targetGroup, timeoutSeconds }: TargetsSpec,
-  { keep, healthy, leave, draining }: Sorted,
+  { keep, healthy, leave, draining }: Classified,
 ): Finding {
-  const unhealthy = healthy.length === 0;
-  return {
-    code: unhealthy ? "TARGETS-UNHEALTHY" : "TARGETS-LEFT",
+  const [rule, problem] =
+    healthy.length === 0
+      ? [TARGETS_UNHEALTHY, `no target with a pod is healthy: ${stateText(keep)}`]
+      : [TARGETS_LEFT, `there are still targets without a pod: ${stateText([...leave, ...draining])}`];
+  return rule(`target group ${targetGroup}`, `after ${timeoutSeconds} s ${problem}`, {
     severity: "refuse",
-    subject: `target group ${targetGroup}`,
-    message: unhealthy
-      ? `after ${timeoutSeconds} s no target with a pod is healthy: ${stateText(keep)}`
-      : `after ${timeoutSeconds} s there still are targets without a pod: ${stateText([...leave, ...draining])}`,
-    rule: unhealthy ? RULE : "a target that is deregistered is gone after the deregistration delay",
-    repair: "aws elbv2 describe-target-health says why; then `pulumi up` again",
-  };
+    repair: "find the reason with aws elbv2 describe-target-health, then run `pulumi up` again",
+  });
 }
 
-const serviceAbsent = ({ namespace, service }: TargetsSpec): Finding => ({
-  code: "SERVICE-ABSENT",
-  severity: "refuse",
-  subject: `Service ${namespace}/${service}`,
-  message: "is not there",
-  rule: "targets are kept by the pods of this Service",
-  repair: "name it in the config as kubectl get services -A shows it",
-});
-
-const notATarget = ({ targetGroup }: TargetsSpec, id: string): Finding => ({
-  code: "TARGET-MISSING",
-  severity: "refuse",
-  subject: `instance ${id}`,
-  message: `was registered with target group ${targetGroup} several times, and is no target`,
-  rule: "every instance in service of the groups attached to a target group is its target",
-  repair: "look at what deregisters it, then `pulumi up` again",
-});
+const notATarget = ({ targetGroup }: TargetsSpec, id: string): Finding =>
+  TARGET_MISSING(
+    `instance ${id}`,
+    `was registered with target group ${targetGroup} several times, but is still not a target`,
+  );

@@ -1,16 +1,32 @@
-/** An application while its volumes move: stopped, and started with as many pods as it had. */
+/** Stops an application while its volumes move, and starts it again with the same number of replicas. */
 import type { V1Pod } from "@kubernetes/client-node";
-import { refuse, type Finding } from "../../analysis/finding.ts";
+import { CLAIM_USED } from "../../analysis/conditions/server/volumes.ts";
+import type { SteadySpec } from "../../analysis/documents/steady.ts";
+import { defineRule, type Finding } from "../../analysis/finding.ts";
 import { COPY_LABEL } from "../../analysis/server/volumes.ts";
 import { Refusal, type Context } from "../runtime/context.ts";
-import { holdsSteadily } from "../runtime/steady.ts";
-import type { SteadySpec } from "../../analysis/documents/steady.ts";
+import { waitOrRefuse } from "../runtime/steady.ts";
 import { workloadPath } from "../workloads/restart.ts";
 
-/** On the workload, while it is stopped: how many pods it had, and since when (ISO 8601). */
+const APPLICATION_STARTED = defineRule({
+  code: "APPLICATION-STARTED",
+  severity: "refuse",
+  rule: "an application must stay stopped while its volumes move, because anything written after the comparison would be lost",
+  repair:
+    "pause whatever manages its replicas (Argo CD, KEDA, an operator) until this stage is done, then run `pulumi up` again",
+});
+
+const APPLICATION_DOWN = defineRule({
+  code: "APPLICATION-DOWN",
+  severity: "hold",
+  rule: "an application must be serving again before the next one is stopped",
+  repair: "check the events in `kubectl describe pod`",
+});
+
+/** These annotations on a stopped workload hold its replica count and the time it was stopped (ISO 8601). */
 const REPLICAS = "cluster-migration/replicas";
 const STOPPED = "cluster-migration/stopped-at";
-/** Its `metadata.generation` before that write, which adds one at most: more, and somebody else has changed it since. */
+/** Holds `metadata.generation` from before the stop, which adds at most one. A higher value means an outside change. */
 const GENERATION = "cluster-migration/generation";
 
 interface Workload {
@@ -30,13 +46,13 @@ export class Application {
 
   constructor(context: Context, name: string) {
     const path = workloadPath(name);
-    if (path === null) throw new Error(`${name} is none of the kinds that can be stopped`);
+    if (path === null) throw new Error(`${name} is not a kind of workload that can be stopped`);
     this.#context = context;
     this.name = name;
     this.#path = path;
   }
 
-  /** By this run or an earlier one, and by nobody started since, not even for a moment. */
+  /** Whether this run or an earlier one stopped it, and nothing has started it since, even briefly. */
   async isStopped(): Promise<boolean> {
     const { metadata, spec } = await this.#read();
     const before = metadata?.annotations?.[GENERATION];
@@ -44,31 +60,34 @@ export class Application {
     return spec?.replicas === 0 && metadata.generation <= Number(before) + 1;
   }
 
-  /** Throws Refusal where it may have written since it was stopped, or a pod uses these claims: a copy has not all of it then. */
-  async demandStopped(claims: readonly string[]): Promise<void> {
-    const started = refuse(
-      "APPLICATION-STARTED",
+  /**
+   * Throws Refusal if it may have written since the stop, or if a pod uses these claims. The copy could then be
+   * incomplete.
+   */
+  async requireStopped(claims: readonly string[]): Promise<void> {
+    const started = APPLICATION_STARTED(
       this.name,
-      "was started or changed by somebody else while it was stopped for its volumes",
-      "what an application writes after its volume was compared would be lost",
-      "pause who keeps its number of pods (Argo CD, KEDA, an operator) until this stage is done; then pulumi up again",
+      "was started or changed by something else while its volumes were moving",
     );
-    const findings = [...((await this.isStopped()) ? [] : [started]), ...(await this.#users(claims))];
+    const findings = [
+      ...((await this.isStopped()) ? [] : [started]),
+      ...(await this.#claimUseFindings(claims)),
+    ];
     if (findings.length > 0) throw new Refusal(`${this.name} did not stay stopped`, findings);
   }
 
-  /** By whatever run, and not started again by one since. */
+  /** Whether a run stopped it and no run has started it again. */
   async wasStopped(): Promise<boolean> {
     return (await this.#read()).metadata?.annotations?.[REPLICAS] !== undefined;
   }
 
-  /** Returns when no pod uses these claims any more but those that copy. */
+  /** Scales to zero, and waits until only the copy pods use these claims. */
   async stop(claims: readonly string[], steady: SteadySpec): Promise<void> {
     if (!(await this.isStopped())) {
       const { metadata, spec } = await this.#read();
-      // Of one that is down already, what an earlier run has seen.
+      // If it is already scaled to zero, keep the count that an earlier run recorded.
       const known = spec?.replicas === 0 ? metadata?.annotations?.[REPLICAS] : undefined;
-      // Remembered in the same write that stops it.
+      // One write both records the count and stops the application.
       await this.#patch({
         metadata: {
           annotations: {
@@ -81,13 +100,13 @@ export class Application {
       });
       this.#context.progress(`${this.name}: stopped`);
     }
-    const { findings } = await holdsSteadily(this.#context, { ...steady, successes: 1 }, () =>
-      this.#users(claims),
+    const failure = `${this.name} did not stop using its volumes`;
+    await waitOrRefuse(this.#context, { ...steady, successes: 1 }, failure, () =>
+      this.#claimUseFindings(claims),
     );
-    if (findings.length > 0) throw new Refusal(`${this.name} did not stop using its volumes`, findings);
   }
 
-  /** @returns for how many seconds it was down; null where it was not stopped */
+  /** @returns the downtime in seconds, or null if it was not stopped */
   async start(steady: SteadySpec): Promise<number | null> {
     const { metadata } = await this.#read();
     const replicas = metadata?.annotations?.[REPLICAS];
@@ -96,32 +115,21 @@ export class Application {
       await this.#patch({ spec: { replicas: Number(replicas) } });
       this.#context.progress(`${this.name}: started`);
     }
-    const { findings } = await holdsSteadily(this.#context, steady, async () => {
+    await waitOrRefuse(this.#context, steady, `${this.name} did not become Ready`, async () => {
       const { spec, status } = await this.#read();
       const wanted = spec?.replicas ?? 1;
       const ready = status?.readyReplicas ?? 0;
-      if (ready >= wanted) return [];
-      return [
-        {
-          code: "APPLICATION-DOWN",
-          severity: "hold",
-          subject: this.name,
-          message: `${ready} of ${wanted} pods are Ready`,
-          rule: "the next application is stopped when this one serves again",
-          repair: "see kubectl describe pod, its events",
-        },
-      ];
+      return ready >= wanted ? [] : [APPLICATION_DOWN(this.name, `${ready} of ${wanted} pods are Ready`)];
     });
-    if (findings.length > 0) throw new Refusal(`${this.name} does not come up`, findings);
     if (replicas === undefined) return null;
-    // Only now: a run that is cut short before this starts it again.
+    // The annotations are removed last, so that a resumed run still starts the application.
     await this.#patch({
       metadata: { annotations: { [REPLICAS]: null, [STOPPED]: null, [GENERATION]: null } },
     });
     return Math.round((this.#context.now().getTime() - Date.parse(stopped ?? "")) / 100) / 10;
   }
 
-  async #users(claims: readonly string[]): Promise<readonly Finding[]> {
+  async #claimUseFindings(claims: readonly string[]): Promise<readonly Finding[]> {
     const [namespace = ""] = this.name.split("/");
     const { items } = await this.#context.api.list<V1Pod>(`/api/v1/namespaces/${namespace}/pods`);
     const users = items.filter(
@@ -133,16 +141,12 @@ export class Application {
           claims.includes(`${namespace}/${volume.persistentVolumeClaim?.claimName ?? ""}`),
         ),
     );
-    return users.map(({ metadata }) => ({
-      ...refuse(
-        "CLAIM-USED",
-        `Pod ${namespace}/${metadata?.name ?? ""}`,
-        "still uses the volume",
-        "a volume is copied while nobody writes to it",
-        "wait for it to end; one of another workload has to be stopped by you",
-      ),
-      severity: "hold",
-    }));
+    return users.map(({ metadata }) =>
+      CLAIM_USED(`Pod ${namespace}/${metadata?.name ?? ""}`, "still uses the volume", {
+        severity: "hold",
+        repair: "wait for the pod to terminate; if it belongs to another workload, stop it yourself",
+      }),
+    );
   }
 
   async #read(): Promise<Workload> {

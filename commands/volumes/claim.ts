@@ -1,30 +1,29 @@
 /**
- * A claim on its way from one volume to another. A claim's volume cannot be changed: it is deleted and made anew under its name. What that
- * takes is written on the new volume first, so that a run that was cut short can go on.
+ * Rebinds a claim to another volume. A claim's volume is immutable, so the claim is deleted and recreated with the
+ * same name. Its definition is first stored on the new volume, so that an interrupted run can resume.
  */
 import type { V1Node, V1PersistentVolume, V1PersistentVolumeClaim } from "@kubernetes/client-node";
+import type { SteadySpec } from "../../analysis/documents/steady.ts";
 import { matchesTerms } from "../../analysis/workloads/node-affinity.ts";
-import { ApiError } from "../../cluster/api.ts";
 import { volumeFacts } from "../../cluster/storage.ts";
 import { Refusal, type Context } from "../runtime/context.ts";
-import { holdsSteadily } from "../runtime/steady.ts";
-import type { SteadySpec } from "../../analysis/documents/steady.ts";
+import { waitOrRefuse } from "../runtime/steady.ts";
+import { notMoved, requireRetain } from "./findings.ts";
+import { createIfAbsent, deleteObject } from "./objects.ts";
 import { patchVolume } from "./retain.ts";
-import { deleteObject } from "./delete.ts";
-import { notMoved } from "./findings.ts";
 
-/** On the new volume: the claim as it was (JSON), from the moment on at which both sides are equal. */
+/** This annotation on the new volume holds the original claim as JSON. It is set once both sides are equal. */
 const CLAIM = "cluster-migration/claim";
 
-/** `moved`: on its new machine. `here`: still to be copied. `between`: copied and equal, not given to the application yet. */
-export type ClaimState = "moved" | "here" | "between";
+/** `pending`: not copied yet. `copied`: verified, but not rebound yet. `moved`: bound on the new machine. */
+export type ClaimState = "pending" | "copied" | "moved";
 
-interface Wanted {
+interface ClaimDefinition {
   readonly metadata: {
     readonly labels: Readonly<Record<string, string>>;
     readonly annotations: Readonly<Record<string, string>>;
   };
-  /** As the API has it, without the volume. */
+  /** The claim's spec without `volumeName`. */
   readonly spec: Readonly<Record<string, unknown>>;
 }
 
@@ -33,7 +32,7 @@ export class Claim {
   /** `namespace/name` */
   readonly name: string;
   readonly state: ClaimState;
-  /** Undefined where it was deleted already. */
+  /** Undefined if the claim was already deleted. */
   readonly live: V1PersistentVolumeClaim | undefined;
   readonly #to: string;
 
@@ -54,29 +53,29 @@ export class Claim {
   static async read(context: Context, name: string, to: string): Promise<Claim> {
     const live = await context.api.find<V1PersistentVolumeClaim>(pathOf(name));
     const copy = await findCopy(context, name, to);
-    if (copy !== null) return new Claim(context, name, to, "between", live ?? undefined);
+    if (copy !== null) return new Claim(context, name, to, "copied", live ?? undefined);
     const volume = live?.spec?.volumeName;
     if (live === null || volume === undefined)
       throw new Refusal("a claim cannot be moved", [
         notMoved(
           name,
-          live === null ? "is not there" : "has no volume",
-          "see kubectl get pvc; correct server.volumes",
+          live === null ? "does not exist" : "has no volume",
+          "compare with kubectl get pvc, and correct server.volumes",
         ),
       ]);
     const bound = await context.api.get<V1PersistentVolume>(`/api/v1/persistentvolumes/${volume}`);
-    return new Claim(context, name, to, (await isOn(context, bound, to)) ? "moved" : "here", live);
+    return new Claim(context, name, to, (await isOn(context, bound, to)) ? "moved" : "pending", live);
   }
 
-  /** Before the claim is given away: everything that it takes to make it anew, and both volumes outlive their claims. */
-  async promise(copy: string): Promise<void> {
+  /** Stores the claim's definition on the copy and sets the copy to `Retain`. Call this before the claim is deleted. */
+  async markCopied(copy: string): Promise<void> {
     const metadata = this.live?.metadata;
     const spec = this.live?.spec;
-    const wanted: Wanted = {
+    const wanted: ClaimDefinition = {
       metadata: {
         labels: metadata?.labels ?? {},
         annotations: Object.fromEntries(
-          // The binding's own marks.
+          // Drop the annotations that belong to the old binding.
           Object.entries(metadata?.annotations ?? {}).filter(([key]) => !/(^|\.)kubernetes\.io\//.test(key)),
         ),
       },
@@ -94,10 +93,10 @@ export class Claim {
   }
 
   /**
-   * The application may have written since: what was copied no longer counts.
-   * @returns whether the claim has a volume; else it was taken from the old one already, and the copy is all that there is for it
+   * Removes the copy's mark, because the application may have written since.
+   * @returns false if the claim has already left its old volume. It then depends on the copy, which keeps its mark.
    */
-  async withdraw(): Promise<boolean> {
+  async invalidateCopy(): Promise<boolean> {
     const copy = await findCopy(this.#context, this.name, this.#to);
     const name = copy?.volume.metadata?.name;
     if (name === undefined) return true;
@@ -106,7 +105,7 @@ export class Claim {
     return true;
   }
 
-  /** The claim itself has a volume elsewhere now, and may keep it: one that is being deleted takes no new pods. */
+  /** Whether the claim is still usable on its old volume. A claim that is being deleted accepts no new pods. */
   async isOnOld(): Promise<boolean> {
     const live = await this.#context.api.find<V1PersistentVolumeClaim>(pathOf(this.name));
     const volume = live?.spec?.volumeName;
@@ -115,12 +114,11 @@ export class Claim {
     return !(await isOn(this.#context, bound, this.#to));
   }
 
-  /** Takes the claim from its old volume and gives it the new one. */
-  async takeCopy(steady: SteadySpec): Promise<void> {
+  async bindToCopy(steady: SteadySpec): Promise<void> {
     const copy = await findCopy(this.#context, this.name, this.#to);
     const name = copy?.volume.metadata?.name;
     if (copy === null || name === undefined) throw new Error(`the copy of ${this.name} is gone`);
-    await this.#letGo(name, steady);
+    await this.#deleteClaims(name, steady);
     const [namespace = "", claim = ""] = this.name.split("/");
     await patchVolume(this.#context.api, name, {
       spec: {
@@ -134,38 +132,23 @@ export class Claim {
         },
       },
     });
-    await this.#make(copy.wanted, name);
-    const { findings } = await holdsSteadily(this.#context, { ...steady, successes: 1 }, async () => {
+    await this.#recreate(copy.wanted, name);
+    const failure = `${this.name} is not bound to its new volume`;
+    await waitOrRefuse(this.#context, { ...steady, successes: 1 }, failure, async () => {
       const live = await this.#context.api.find<V1PersistentVolumeClaim>(pathOf(this.name));
       if (live?.status?.phase === "Bound" && live.spec?.volumeName === name) return [];
-      return [
-        {
-          ...notMoved(this.name, `is not bound to ${name} yet`, "see kubectl describe pvc"),
-          severity: "hold",
-        },
-      ];
+      return [notMoved(this.name, `is not bound to ${name} yet`, "see kubectl describe pvc", "hold")];
     });
-    if (findings.length > 0) throw new Refusal(`${this.name} is not bound to its new volume`, findings);
     await patchVolume(this.#context.api, name, { metadata: { annotations: { [CLAIM]: null } } });
     this.#context.progress(`persistentvolumeclaim/${this.name} is bound to ${name}`);
   }
 
-  /** Deletes the claims of both volumes, once both are known to outlive them. */
-  async #letGo(copy: string, steady: SteadySpec): Promise<void> {
+  /** Deletes the claims of both volumes, once both volumes are known to be retained. */
+  async #deleteClaims(copy: string, steady: SteadySpec): Promise<void> {
     const live = await this.#context.api.find<V1PersistentVolumeClaim>(pathOf(this.name));
     const old = live?.spec?.volumeName;
     if (live !== null && old !== undefined && old !== copy) {
-      const volume = await this.#context.api.get<V1PersistentVolume>(`/api/v1/persistentvolumes/${old}`);
-      const policy = volume.spec?.persistentVolumeReclaimPolicy;
-      if (policy !== "Retain") {
-        throw new Refusal(`${this.name} keeps its old volume`, [
-          notMoved(
-            this.name,
-            `its volume ${old} has reclaim policy ${policy ?? "none"}: it would be deleted with the claim`,
-            `kubectl patch pv ${old} -p '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}'; find out who has set it back`,
-          ),
-        ]);
-      }
+      await requireRetain(this.#context.api, this.name, old);
       const uid = live.metadata?.uid;
       await deleteObject(this.#context, pathOf(this.name), {
         steady,
@@ -176,22 +159,15 @@ export class Claim {
     await deleteObject(this.#context, pathOf(movingName(this.name)), { steady, claim: this.name });
   }
 
-  async #make({ metadata, spec }: Wanted, volume: string): Promise<void> {
+  async #recreate({ metadata, spec }: ClaimDefinition, volume: string): Promise<void> {
     const [namespace = "", name = ""] = this.name.split("/");
-    try {
-      await this.#context.api.request(`/api/v1/namespaces/${namespace}/persistentvolumeclaims`, {
-        method: "POST",
-        body: {
-          apiVersion: "v1",
-          kind: "PersistentVolumeClaim",
-          metadata: { ...metadata, namespace, name },
-          spec: { ...spec, volumeName: volume },
-        },
-      });
-    } catch (error) {
-      // By a run that was cut short, or by who keeps the application's objects: the volume waits for this name, whoever makes it.
-      if (!(error instanceof ApiError && error.status === 409)) throw error;
-    }
+    // An interrupted run or a controller may have created it already. The volume is reserved for this name either way.
+    await createIfAbsent(this.#context, `/api/v1/namespaces/${namespace}/persistentvolumeclaims`, {
+      apiVersion: "v1",
+      kind: "PersistentVolumeClaim",
+      metadata: { ...metadata, namespace, name },
+      spec: { ...spec, volumeName: volume },
+    });
   }
 }
 
@@ -200,7 +176,7 @@ export const pathOf = (claim: string): string => {
   return `/api/v1/namespaces/${namespace}/persistentvolumeclaims/${name}`;
 };
 
-/** The claim that the copy is made under. */
+/** The name of the copy's temporary claim. */
 export const movingName = (claim: string): string => `${claim}-moving`;
 
 async function isOn(context: Context, volume: V1PersistentVolume, node: string): Promise<boolean> {
@@ -208,19 +184,19 @@ async function isOn(context: Context, volume: V1PersistentVolume, node: string):
   return matchesTerms(volumeFacts(volume).nodeAffinity, { name: node, labels: live.metadata?.labels ?? {} });
 }
 
-/** A volume on that node which was found equal, and waits for this claim. */
+/** Finds the verified copy of this claim on that node. */
 async function findCopy(
   context: Context,
   claim: string,
   node: string,
-): Promise<{ readonly volume: V1PersistentVolume; readonly wanted: Wanted } | null> {
+): Promise<{ readonly volume: V1PersistentVolume; readonly wanted: ClaimDefinition } | null> {
   const { items } = await context.api.list<V1PersistentVolume>("/api/v1/persistentvolumes");
   for (const volume of items) {
     const text = volume.metadata?.annotations?.[CLAIM];
     if (text === undefined) continue;
-    const promised = JSON.parse(text) as { readonly name: string; readonly wanted: Wanted };
-    if (promised.name === claim && (await isOn(context, volume, node)))
-      return { volume, wanted: promised.wanted };
+    const stored = JSON.parse(text) as { readonly name: string; readonly wanted: ClaimDefinition };
+    if (stored.name === claim && (await isOn(context, volume, node)))
+      return { volume, wanted: stored.wanted };
   }
   return null;
 }

@@ -1,8 +1,8 @@
-/** Programs in pods, by `kubectl exec`. */
+/** Runs scripts in pods with `kubectl exec`. */
 import { spawn, type ChildProcess } from "node:child_process";
 import { expandHome } from "../../cluster/connect.ts";
-import type { Context } from "../runtime/context.ts";
 import { runProcess } from "../../cluster/process.ts";
+import type { Context } from "../runtime/context.ts";
 
 export interface PodRef {
   readonly namespace: string;
@@ -32,7 +32,7 @@ function argvOf(
   ];
 }
 
-/** @returns its standard output; throws with what it said, where it fails */
+/** Returns the script's stdout. If it fails, throws an error with its stderr. */
 export async function execIn(
   context: Context,
   pod: PodRef,
@@ -53,11 +53,11 @@ export interface Source {
   readonly pod: PodRef;
   readonly script: string;
   readonly input: string;
-  /** What it reads may change meanwhile: its exit status says nothing. */
+  /** Ignore the exit status, because files may change while they are read. */
   readonly mayFail: boolean;
 }
 
-/** One program's output is the other's input, whatever its size. */
+/** Streams one script's output into the other, without a size limit. */
 export async function pipeBetween(
   context: Context,
   source: Source,
@@ -77,7 +77,7 @@ export async function pipeBetween(
   const signal = AbortSignal.any([context.signal, AbortSignal.timeout(timeoutSeconds * 1_000)]);
   signal.addEventListener("abort", stop, { once: true });
   try {
-    const ended = both.map(endOf);
+    const ended = both.map(exitOf);
     for (const one of both) one.stdin?.on("error", () => undefined);
     if (to.stdin !== null) from.stdout?.pipe(to.stdin);
     to.stdout?.resume();
@@ -92,28 +92,28 @@ export async function pipeBetween(
   }
 }
 
-const failed = ({ namespace, name }: PodRef, end: End | undefined): Error =>
+const failed = ({ namespace, name }: PodRef, exit: Exit | undefined): Error =>
   new Error(
-    `the copy failed in pod ${namespace}/${name} (exit ${end?.code ?? "unknown"}): ${end?.said ?? ""}`,
+    `the copy failed in pod ${namespace}/${name} (exit ${exit?.code ?? "unknown"}): ${exit?.stderr ?? ""}`,
   );
 
-interface End {
+interface Exit {
   readonly code: number;
-  readonly said: string;
+  readonly stderr: string;
 }
 
-const KEPT = 2_000;
+const STDERR_LIMIT = 2_000;
 
-const endOf = (child: ChildProcess): Promise<End> =>
+const exitOf = (child: ChildProcess): Promise<Exit> =>
   new Promise((resolve, reject) => {
-    let said = "";
+    let stderr = "";
     child.stderr?.on("data", (chunk: Buffer) => {
-      said = (said + chunk.toString()).slice(-KEPT);
+      stderr = (stderr + chunk.toString()).slice(-STDERR_LIMIT);
     });
     child.once("error", (error) => {
       reject(new Error(`kubectl cannot be started: ${error.message}`));
     });
     child.once("close", (code) => {
-      resolve({ code: code ?? 1, said });
+      resolve({ code: code ?? 1, stderr });
     });
   });

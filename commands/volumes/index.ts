@@ -1,34 +1,16 @@
 /**
- * S5: takes applications with volumes on a machine's own disk to another machine. Most is copied while they run; then they are stopped, the
- * rest is copied, every file's SHA-256 is compared on both sides, and only then does the claim get the new volume and the application start.
- * The old volume stays, whatever happens.
+ * Moves applications with local volumes to another machine (S5). Most data is copied while an application runs. It is
+ * then stopped, the rest is copied, and every file's SHA-256 is compared. Only then is the claim bound to the new
+ * volume and the application started. The old volume is always kept.
  */
-import { z } from "zod";
 import { checksumList } from "../../analysis/server/manifest.ts";
-import { defineCommand, type Context } from "../runtime/context.ts";
+import { errorText } from "../../analysis/support/text.ts";
 import { patiently } from "../../cluster/patience.ts";
-import { SteadySpec } from "../../analysis/documents/steady.ts";
+import { defineCommand, type Context } from "../runtime/context.ts";
 import { Application } from "./application.ts";
 import { Claim } from "./claim.ts";
 import { Copy } from "./copy.ts";
-
-const Spec = z.strictObject({
-  volumes: z.array(
-    z.strictObject({
-      /** `namespace/name` */
-      claim: z.string(),
-      /** `namespace/Kind/name` */
-      application: z.string(),
-    }),
-  ),
-  /** Node that they go to. */
-  to: z.string(),
-  image: z.string(),
-  /** For one application, stopped. */
-  timeoutSeconds: z.number().positive(),
-  steady: SteadySpec,
-});
-export type MoveSpec = z.output<typeof Spec>;
+import { MoveSpec } from "./spec.ts";
 
 const PAUSE_MS = 500;
 
@@ -36,13 +18,14 @@ interface Moved {
   readonly application: string;
   readonly claims: readonly string[];
   readonly files: number;
-  /** Null: it was not stopped by this run. */
+  /** Null if this run did not stop the application. */
   readonly downSeconds: number | null;
 }
 
 export const moveVolumes = defineCommand({
-  spec: Spec,
-  mutates: true,
+  name: "move-volumes",
+  effect: "changes",
+  spec: MoveSpec,
   run: async (context, spec) => {
     const applications = [...new Set(spec.volumes.map(({ application }) => application))];
     const moved: Moved[] = [];
@@ -55,7 +38,7 @@ export const moveVolumes = defineCommand({
         moved
           .map(({ application, files, downSeconds }) =>
             downSeconds === null
-              ? `${application} was on ${spec.to} already`
+              ? `${application} was already on ${spec.to}`
               : `${application}: ${files} files equal on both sides, down for ${downSeconds} s`,
           )
           .join("; ") || "no volume to move",
@@ -72,71 +55,76 @@ async function moveOne(
 ): Promise<Moved> {
   const application = new Application(context, name);
   const claims = await readClaims(context, spec, application, names);
-  const staying = claims.filter(({ state }) => state !== "moved");
-  if (staying.length === 0) {
+  const unmoved = claims.filter(({ state }) => state !== "moved");
+  if (unmoved.length === 0) {
     for (const claim of claims) await new Copy(context, spec, claim).discard();
     await application.start(spec.steady);
     return { application: name, claims: names, files: 0, downSeconds: null };
   }
-  const copies = staying.flatMap((claim) => (claim.state === "here" ? [new Copy(context, spec, claim)] : []));
+  const copies = unmoved.flatMap((claim) =>
+    claim.state === "pending" ? [new Copy(context, spec, claim)] : [],
+  );
   let files = 0;
   try {
     for (const copy of copies) await copy.prepare();
-    // While it runs: what changes meanwhile is copied once more. One that is stopped already waits for nothing.
-    if (!(await application.isStopped())) for (const copy of copies) await copy.ahead();
+    // Pre-copying shortens the downtime, so it is pointless if the application is already stopped.
+    if (!(await application.isStopped())) for (const copy of copies) await copy.precopy();
     await application.stop(names, spec.steady);
     for (const copy of copies) {
       const list = checksumList(await copy.finish());
       files += list.split("\n").length - 1;
       await context.artefact(`volumes/${copy.claim.name.replace("/", "-")}.sha256`, list);
     }
-    for (const copy of copies) await copy.end();
-    // Both sides are equal. They stay so while nobody writes, and others start applications too.
-    await application.demandStopped(names);
-    for (const copy of copies) await copy.claim.promise(copy.volume);
-    for (const claim of staying) {
-      // From its deletion on a claim takes no pod, and the new volume is the one that counts.
-      if (await claim.isOnOld()) await application.demandStopped(names);
-      await claim.takeCopy(spec.steady);
+    for (const copy of copies) await copy.deletePods();
+    // Both sides stay equal only while nothing writes, and another controller may have started the application.
+    await application.requireStopped(names);
+    for (const copy of copies) await copy.claim.markCopied(copy.volume);
+    for (const claim of unmoved) {
+      // Once the claim is deleted no new pod can use it, and the new volume is authoritative.
+      if (await claim.isOnOld()) await application.requireStopped(names);
+      await claim.bindToCopy(spec.steady);
     }
   } catch (error) {
-    // Who was told to stop goes on from here the next time.
-    if (!context.signal.aborted) await goBack(context, spec, application, staying);
+    // An interrupted run does not roll back, because the next run resumes from here.
+    if (!context.signal.aborted) await rollBack(context, spec, application, unmoved);
     throw error;
   }
   const downSeconds = await application.start(spec.steady);
   return { application: name, claims: names, files, downSeconds };
 }
 
-/** While each claim has a volume the application goes on with these. Why it has to is told by the caller, whatever comes of this. */
-async function goBack(
+/**
+ * Restarts the application if every claim still has a volume. Never throws, so the caller can report the original
+ * error.
+ */
+async function rollBack(
   context: Context,
   { steady }: MoveSpec,
   application: Application,
   claims: readonly Claim[],
 ): Promise<void> {
   const back = async (): Promise<void> => {
-    const between: string[] = [];
-    for (const claim of claims) if (!(await claim.withdraw())) between.push(claim.name);
+    const unbound: string[] = [];
+    for (const claim of claims) if (!(await claim.invalidateCopy())) unbound.push(claim.name);
     if (!(await application.wasStopped())) return;
-    if (between.length > 0) {
+    if (unbound.length > 0) {
       context.progress(
-        `${application.name} stays stopped until the next run binds ${between.join(", ")} to its copy`,
+        `${application.name} stays stopped until the next run binds ${unbound.join(", ")} to its copy`,
       );
       return;
     }
-    context.progress(`${application.name}: starts again on its old volume`);
+    context.progress(`${application.name}: restarting on its old volume`);
     await application.start(steady);
   };
   try {
-    // What has failed may be the API itself, for a moment.
+    // The original failure may have been a brief API outage.
     await patiently(context, back, PAUSE_MS);
   } catch (error) {
-    context.progress(`${application.name} is not up again: ${(error as Error).message}`);
+    context.progress(`${application.name} could not be restarted: ${errorText(error)}`);
   }
 }
 
-/** A copy that was found equal counts only as long as its application has not run since. */
+/** A verified copy is valid only if its application has not run since. */
 async function readClaims(
   context: Context,
   { to }: MoveSpec,
@@ -145,8 +133,8 @@ async function readClaims(
 ): Promise<readonly Claim[]> {
   const read = (): Promise<Claim[]> => Promise.all(names.map((one) => Claim.read(context, one, to)));
   const claims = await read();
-  const stale = claims.filter(({ state, live }) => state === "between" && live !== undefined);
+  const stale = claims.filter(({ state, live }) => state === "copied" && live !== undefined);
   if (stale.length === 0 || (await application.isStopped())) return claims;
-  for (const claim of stale) await claim.withdraw();
+  for (const claim of stale) await claim.invalidateCopy();
   return await read();
 }

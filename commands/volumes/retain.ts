@@ -1,15 +1,15 @@
-/** S5: before anything releases a volume it is set to Retain; a volume with another policy is deleted with its data. */
+/** Sets volumes to `Retain` before their claims are deleted. Any other reclaim policy would delete the data (S5). */
 import { z } from "zod";
 import { concerned } from "../../analysis/server/volumes.ts";
 import type { Api } from "../../cluster/api.ts";
 import { readInventory } from "../../cluster/inventory.ts";
 import { defineCommand } from "../runtime/context.ts";
 
-/** What a volume's reclaim policy was before. */
+/** This annotation holds a volume's original reclaim policy. */
 const FORMER_POLICY = "cluster-migration/former-reclaim-policy";
 
 const Spec = z.strictObject({
-  /** Nodes whose own disks have volumes. */
+  /** The nodes that have local volumes. */
   nodes: z.array(z.string()),
   /** `namespace/name` */
   claims: z.array(z.string()),
@@ -24,8 +24,9 @@ export async function patchVolume(api: Api, name: string, body: unknown): Promis
 }
 
 export const retainVolumes = defineCommand({
+  name: "retain-volumes",
+  effect: "changes",
   spec: Spec,
-  mutates: true,
   run: async (context, spec) => {
     const volumes = concerned(await readInventory(context.api), spec.claims, spec.nodes);
     const changed = volumes.filter(({ reclaimPolicy }) => reclaimPolicy !== "Retain");
@@ -37,7 +38,7 @@ export const retainVolumes = defineCommand({
       context.progress(`persistentvolume/${name}: ${reclaimPolicy} -> Retain`);
     }
     return {
-      summary: `${volumes.length} volumes outlive their claims, ${changed.length} of them from now on`,
+      summary: `${volumes.length} volumes have reclaim policy Retain; ${changed.length} of them were changed`,
       seen: { volumes: volumes.map(({ name }) => name), changed: changed.map(({ name }) => name) },
     };
   },
@@ -47,13 +48,14 @@ interface Volume {
   readonly metadata?: { readonly name?: string; readonly annotations?: Readonly<Record<string, string>> };
 }
 
-/** The way back: every volume has the policy again that it had before. */
+/** Undoes `retain-volumes` by restoring each volume's original reclaim policy. */
 export const releaseVolumes = defineCommand({
+  name: "release-volumes",
+  effect: "changes",
   spec: z.strictObject({}),
-  mutates: true,
   run: async (context) => {
     const { items } = await context.api.list<Volume>("/api/v1/persistentvolumes");
-    const back: string[] = [];
+    const restored: string[] = [];
     for (const { metadata } of items) {
       const former = metadata?.annotations?.[FORMER_POLICY];
       if (former === undefined || metadata?.name === undefined) continue;
@@ -61,12 +63,12 @@ export const releaseVolumes = defineCommand({
         metadata: { annotations: { [FORMER_POLICY]: null } },
         spec: { persistentVolumeReclaimPolicy: former },
       });
-      back.push(metadata.name);
+      restored.push(metadata.name);
       context.progress(`persistentvolume/${metadata.name}: Retain -> ${former}`);
     }
     return {
-      summary: `${back.length} volumes have their former reclaim policy again`,
-      seen: { volumes: back },
+      summary: `${restored.length} volumes have their original reclaim policy again`,
+      seen: { volumes: restored },
     };
   },
 });

@@ -1,24 +1,34 @@
-/** Restarts workloads as `kubectl rollout restart` does: by their own strategy, so that one that can stay available does. */
+/**
+ * Restarts workloads like `kubectl rollout restart`. Each uses its update strategy, and stays available if that allows
+ * it.
+ */
 import { z } from "zod";
 import { judge, type Demand } from "../../analysis/conditions/index.ts";
-import { refuse, type Finding } from "../../analysis/finding.ts";
+import { SteadySpec } from "../../analysis/documents/steady.ts";
+import { defineRule, type Finding } from "../../analysis/finding.ts";
 import type { PodFacts } from "../../analysis/inventory.ts";
-import { Owners } from "../../analysis/workloads/owners.ts";
 import { applicationOf } from "../../analysis/server/applications.ts";
+import { Owners } from "../../analysis/workloads/owners.ts";
 import type { Api } from "../../cluster/api.ts";
 import { readInventory } from "../../cluster/inventory.ts";
 import { defineCommand, Refusal, type Context } from "../runtime/context.ts";
-import { holdsSteadily } from "../runtime/steady.ts";
-import { SteadySpec } from "../../analysis/documents/steady.ts";
+import { waitOrRefuse } from "../runtime/steady.ts";
 
-/** Paths of the kinds that restart by their own strategy. */
+const POD_ORPHAN = defineRule({
+  code: "POD-ORPHAN",
+  severity: "refuse",
+  rule: "a pod is restarted only if a Deployment, StatefulSet or DaemonSet will replace it",
+  repair: "delete the pod when it suits you, then run `pulumi up` again",
+});
+
+/** The API resource of each kind that can be restarted. */
 const KINDS: Readonly<Record<string, string>> = {
   Deployment: "deployments",
   StatefulSet: "statefulsets",
   DaemonSet: "daemonsets",
 };
 
-/** Of the pod template: kubectl's own, so that `kubectl rollout history` tells it as one. */
+/** The pod template annotation that kubectl sets, so `kubectl rollout history` shows an ordinary restart. */
 const RESTARTED_AT = "kubectl.kubernetes.io/restartedAt";
 
 export const workloadPath = (application: string): string | null => {
@@ -28,8 +38,8 @@ export const workloadPath = (application: string): string | null => {
 };
 
 /**
- * @param at  the same for all attempts at one stage: a workload restarts once
- * @returns what of the pods belongs to no workload that could be restarted
+ * @param at  the same for all attempts at a stage, so that a workload restarts only once
+ * @returns the pods that belong to no restartable workload
  */
 export async function restartOwners(
   context: Pick<Context, "api" | "progress">,
@@ -40,7 +50,7 @@ export async function restartOwners(
   const left: PodFacts[] = [];
   const applications = new Set<string>();
   for (const pod of pods) {
-    // Static pods are their machine's: its kubelet renews what they need.
+    // The kubelet manages static pods and renews what they need.
     if (pod.mirror) continue;
     const application = applicationOf(pod, owners);
     if (application === null || workloadPath(application) === null) left.push(pod);
@@ -72,20 +82,19 @@ async function restart(api: Api, application: string, at: Date): Promise<boolean
   return true;
 }
 
-/** Pods that nobody makes anew: they are ended by hand, or named as ones that may be lost. */
-export const orphanFindings = (pods: readonly PodFacts[]): Finding[] =>
+const orphanFindings = (pods: readonly PodFacts[]): Finding[] =>
   pods.map((pod) =>
-    refuse(
-      "POD-ORPHAN",
+    POD_ORPHAN(
       `Pod ${pod.namespace}/${pod.name}`,
-      "belongs to no Deployment, StatefulSet or DaemonSet: nobody would make it anew",
-      "what is restarted comes back by itself",
-      `end it when it suits you: kubectl -n ${pod.namespace} delete pod ${pod.name}; then pulumi up again`,
+      "belongs to no Deployment, StatefulSet or DaemonSet, so it would not be replaced",
+      {
+        repair: `delete it when it suits you: kubectl -n ${pod.namespace} delete pod ${pod.name}; then run \`pulumi up\` again`,
+      },
     ),
   );
 
 const Spec = z.strictObject({
-  /** Pods pinned by this label, on these nodes. */
+  /** Selects the pods on `nodes` whose node selector has this label. */
   key: z.string(),
   value: z.string(),
   nodes: z.array(z.string()),
@@ -94,13 +103,14 @@ const Spec = z.strictObject({
   steady: SteadySpec,
 });
 
-/** S5: a label that moves ends no pod; so the pods that it pinned are restarted. */
+/** Restarts pinned pods, because moving a node label does not evict them (S5). */
 export const restartPinned = defineCommand({
+  name: "restart-pinned",
+  effect: "changes",
   spec: Spec,
-  mutates: true,
   run: async (context, { key, value, nodes, since, steady }) => {
     const inventory = await readInventory(context.api);
-    const stayed = inventory.pods.filter(
+    const pinned = inventory.pods.filter(
       (pod) =>
         pod.nodeSelector?.[key] === value &&
         pod.nodeName !== null &&
@@ -108,16 +118,15 @@ export const restartPinned = defineCommand({
         pod.phase !== "Succeeded" &&
         pod.phase !== "Failed",
     );
-    const left = await restartOwners(context, stayed, new Owners(inventory.workloads), new Date(since));
+    const left = await restartOwners(context, pinned, new Owners(inventory.workloads), new Date(since));
     if (left.length > 0) throw new Refusal("some pods cannot be restarted", orphanFindings(left));
-    const demand: Demand = { condition: "pinned-moved", with: { key, value, nodes } };
-    const { findings } = await holdsSteadily(context, steady, async () =>
-      judge({ inventory: await readInventory(context.api) }, demand),
+    const requirement: Demand = { condition: "pinned-moved", with: { key, value, nodes } };
+    await waitOrRefuse(context, steady, "some pods did not move", async () =>
+      judge({ inventory: await readInventory(context.api) }, requirement),
     );
-    if (findings.length > 0) throw new Refusal("some pods did not move", findings);
     return {
-      summary: `${stayed.length} pods left ${nodes.join(", ")}`,
-      seen: { moved: stayed.map((pod) => `${pod.namespace}/${pod.name}`) },
+      summary: `${pinned.length} pods left ${nodes.join(", ")}`,
+      seen: { moved: pinned.map((pod) => `${pod.namespace}/${pod.name}`) },
     };
   },
 });

@@ -71,7 +71,23 @@ export function testContext(
   };
 }
 
-/** Input of a command that cannot be undone: a snapshot that is there, whole and fresh. */
+/**
+ * Gives the context a clock that advances by at most `maxStepMs` per reading. A short time limit then allows a minimum
+ * number of polls, however busy the machine is.
+ */
+export function ignoringStalls(context: TestContext, maxStepMs: number): TestContext {
+  let lastReading = context.now().getTime();
+  let time = lastReading;
+  const now = (): Date => {
+    const reading = context.now().getTime();
+    time += Math.min(reading - lastReading, maxStepMs);
+    lastReading = reading;
+    return new Date(time);
+  };
+  return { ...context, now };
+}
+
+/** The input of an irreversible command: an intact, fresh snapshot. */
 export function snapshotIn(out: string): unknown {
   const file = path.join(out, "snapshot.db");
   writeFileSync(file, "snapshot");

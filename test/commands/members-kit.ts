@@ -1,12 +1,12 @@
 /** A control plane of three, for the commands on its members: machines in AWS, nodes in the cluster, votes in etcd. */
-import type { Member } from "../../analysis/etcd/quorum.ts";
+import type { Member } from "../../analysis/etcd/facts.ts";
 import { memberFacts, type EtcdEndpointStatus, type ListedMember } from "../../cluster/etcd/output.ts";
 import type { Outcome } from "../../commands/runtime/context.ts";
 import { release, type Etcd } from "../../commands/etcd/release-member.ts";
-import { settle, type AskReady } from "../../commands/etcd/settle-member.ts";
+import { rejoin, type AskReady } from "../../commands/etcd/settle-member.ts";
 import type { ReleaseSpec, SettleMemberSpec } from "../../commands/etcd/member-specs.ts";
 import { FakeCluster } from "../cluster/fake-cluster.ts";
-import { snapshotIn, testContext, type TestContext } from "./context.ts";
+import { ignoringStalls, snapshotIn, testContext, type TestContext } from "./context.ts";
 import { ACCESS, FakeAws, instanceOf, type Vpc } from "./fake-aws.ts";
 
 export interface FakeMember {
@@ -165,7 +165,7 @@ export const releaseSpec = (more: Partial<ReleaseSpec> = {}): ReleaseSpec => ({
 /** As `up` gives it to a command that cannot be undone. */
 export function releaseContext({ fake }: ControlPlane, out?: string): TestContext {
   const context = testContext(fake.server.api, out === undefined ? {} : { out });
-  return { ...context, input: snapshotIn(context.out) };
+  return ignoringStalls({ ...context, input: snapshotIn(context.out) }, 20);
 }
 
 export const releaseA = (
@@ -199,4 +199,5 @@ export const settleA = (
   ready: AskReady = () => Promise.resolve(null),
   timeoutSeconds = 20,
   more: Partial<SettleMemberSpec> = {},
-): Promise<Outcome> => settle(context, settleSpec({ timeoutSeconds, ...more }), aws, etcd, ready);
+): Promise<Outcome> =>
+  rejoin(ignoringStalls(context, 20), settleSpec({ timeoutSeconds, ...more }), aws, etcd, ready);

@@ -1,12 +1,13 @@
 /** The ingress pods' way into the new VPC. At every moment one of them serves, and the last one leaves when one is there. */
 import { describe, expect, it } from "vitest";
 import { Interrupted } from "../../cluster/interrupt.ts";
-import { move, type MoveSpec } from "../../commands/traffic/move-ingress/index.ts";
+import type { MoveSpec } from "../../commands/traffic/move-ingress/spec.ts";
+import { move } from "../../commands/traffic/move-ingress/index.ts";
 import { NODES, PODS, SERVICES, type FakeCluster } from "../cluster/fake-cluster.ts";
 import { failure, withCertificates } from "../cluster/fake-server.ts";
 import { isReady, type WireNode, type WirePod } from "../cluster/wire.ts";
 import { mustNotChange, throttles } from "./aws-behaviours.ts";
-import { testContext, type TestContext } from "./context.ts";
+import { ignoringStalls, testContext, type TestContext } from "./context.ts";
 import { journal, refusal, times } from "./drain-kit.ts";
 import { ACCESS, type FakeAws } from "./fake-aws.ts";
 import { world, type World } from "./vpc-kit.ts";
@@ -340,7 +341,8 @@ describe.concurrent("with externalTrafficPolicy Local, between two fleets of one
     const here = await fleets();
     const { fake, aws } = here;
     aws.busy.add("i-leaving-a").add("i-leaving-b");
-    const late = move(testContext(fake.server.api), spec({ ...within, timeoutSeconds: 0.3 }), aws, {
+    const context = ignoringStalls(testContext(fake.server.api), 10);
+    const late = move(context, spec({ ...within, timeoutSeconds: 0.3 }), aws, {
       lookMs: 5,
       retryMs: 20,
       refreshMs: 20,

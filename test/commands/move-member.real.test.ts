@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
 import { EtcdTool } from "../../cluster/etcd/tool.ts";
 import { release } from "../../commands/etcd/release-member.ts";
-import { settle } from "../../commands/etcd/settle-member.ts";
+import { rejoin } from "../../commands/etcd/settle-member.ts";
 import { ensure } from "../../toolchain/index.ts";
 import { withCertificates } from "../cluster/fake-server.ts";
 import { withCleanup } from "../cluster/cleanup.ts";
@@ -82,7 +82,7 @@ it("moves, and nobody who writes notices more than a moment", async () => {
   expect(await status()).toHaveLength(2);
 
   const settling = settleSpec({ steady, timeoutSeconds: 60 });
-  const back = await settle(context, settling, aws, tool, () => Promise.resolve(null));
+  const back = await rejoin(context, settling, aws, tool, () => Promise.resolve(null));
   expect(back.facts).toMatchObject({ member: { id: a, address: NEW.address } });
   await writers.stop();
 

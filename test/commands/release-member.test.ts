@@ -37,7 +37,7 @@ describe.concurrent("a member that leaves", () => {
     expect(aws.group("cp-a")).toMatchObject({ desired: 0, instances: [] });
     expect(aws.ebs.get("vol-a")).toMatchObject({ state: "available" });
     expect(fake.all(NODES).map(({ metadata }) => metadata?.name)).toEqual(["cp-b", "cp-c"]);
-    expect(outcome.summary).toBe("a is off: instance i-cp-a has ended, its volume vol-a is free");
+    expect(outcome.summary).toBe("a is off: instance i-cp-a was terminated, and its volume vol-a is free");
   });
 
   it("is drained though its machine joins only while it is being released", async () => {
@@ -68,10 +68,10 @@ describe.concurrent("a member that leaves", () => {
     const here = await controlPlane();
     await releaseA(releaseContext(here), here);
     const again = await releaseA(releaseContext(here), here);
-    expect(again.summary).toBe("a runs nowhere, and its volume vol-a is free");
+    expect(again.summary).toBe("a has no instance, and its volume vol-a is free");
     starts(here, "new", "10.1.0.1");
     const moved = await releaseA(releaseContext(here), here);
-    expect(moved.summary).toBe("a has left VPC old already: its instance is i-cp-a2");
+    expect(moved.summary).toBe("a has already left VPC old; its instance is i-cp-a2");
     expect(ended(here)).toEqual(["terminate i-cp-a"]);
   });
 
@@ -114,7 +114,9 @@ describe.concurrent("a member on two machines", () => {
     expect(ended(here)).toEqual(order);
     expect(aws.hurt).toEqual([]);
     expect([aws.group("api-a").desired, aws.group("cp-a").desired]).toEqual([0, 0]);
-    expect(outcome.summary).toBe("a is off: instances i-cp-a, i-api-a have ended, its volume vol-a is free");
+    expect(outcome.summary).toBe(
+      "a is off: instances i-cp-a, i-api-a were terminated, and its volume vol-a is free",
+    );
   });
 
   it("keeps its etcd when another member goes down in between", async () => {
@@ -143,7 +145,7 @@ describe.concurrent("a member on two machines", () => {
     expect(new Set(ended(here))).toEqual(new Set(order));
     apart(here, "new", "10.1.0.11");
     const again = await releaseA(releaseContext(here), here, APART);
-    expect(again.summary).toBe("a runs nowhere, and its volume vol-a is free");
+    expect(again.summary).toBe("a has no instance, and its volume vol-a is free");
     expect(aws.group("api-a").instances).toHaveLength(1);
   });
 });

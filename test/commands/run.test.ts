@@ -5,7 +5,12 @@ import path from "node:path";
 import { text as readText } from "node:stream/consumers";
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
-import { defineCommand, Refusal, type CommandDefinition, type Context } from "../../commands/runtime/context.ts";
+import {
+  defineCommand,
+  Refusal,
+  type CommandDefinition,
+  type Context,
+} from "../../commands/runtime/context.ts";
 import type { CommandDocument } from "../../analysis/documents/command.ts";
 import { Journal, type Entry } from "../../commands/runtime/journal.ts";
 import { sha256, writeWhole } from "../../commands/runtime/files.ts";
@@ -19,10 +24,11 @@ withCertificates();
 
 const root = path.join(import.meta.dirname, "../..");
 
-const doing = (work: (context: Context) => void | Promise<void>, mutates = false): CommandDefinition =>
+const doing = (work: (context: Context) => void | Promise<void>, changes = false): CommandDefinition =>
   defineCommand({
     spec: z.strictObject({}),
-    mutates,
+    name: "test",
+    effect: changes ? "changes" : "looks",
     run: async (context) => {
       await work(context);
       return { summary: "done", seen: {} };
@@ -71,7 +77,7 @@ describe("a command", () => {
     fake.node("a");
     fake.node("b");
     const bound = { clusterUid: "reviewed", nodes: { a: "uid-a", b: "another", c: "uid-c" } };
-    const { outcome } = start(fake, { ...never, mutates: true }, { bound });
+    const { outcome } = start(fake, { ...never, effect: "changes" }, { bound });
     expect((await codes(outcome)).sort()).toEqual(["BOUND-CLUSTER", "BOUND-NODE", "BOUND-NODE"]);
     expect(fake.server.asked.every((one) => one.method === "GET")).toBe(true);
   });
@@ -86,7 +92,7 @@ describe("a command", () => {
       () => undefined,
       {},
     );
-    await expect(outcome).rejects.toThrow(/spec\.nodes: is not given[^]*spec\.node: there is no setting/);
+    await expect(outcome).rejects.toThrow(/spec\.nodes: is not set[^]*spec\.node: there is no setting/);
   });
 
   it("that changes something holds the lock while it works, and gives it back also when it fails", async () => {
@@ -171,7 +177,9 @@ describe("the registry", () => {
   });
 
   it("takes the lock for each that changes cluster or machines", () => {
-    const mutating = Object.keys(COMMANDS).filter((name) => COMMANDS[name]?.mutates === true);
+    const mutating = Object.values(COMMANDS)
+      .filter(({ effect }) => effect === "changes" || effect === "irreversible")
+      .map(({ name }) => name);
     expect(mutating.sort()).toEqual([
       "cordon",
       "drain",

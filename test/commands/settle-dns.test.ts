@@ -4,7 +4,7 @@ import path from "node:path";
 import { describe, expect, it } from "vitest";
 import type { DnsAnswer } from "../../analysis/aws.ts";
 import { Interrupted } from "../../cluster/interrupt.ts";
-import { settle, type AskDns, type SettleSpec } from "../../commands/dns/settle-dns.ts";
+import { waitForRecords, type AskDns, type SettleDnsSpec } from "../../commands/dns/settle-dns.ts";
 import { withCleanup } from "../cluster/cleanup.ts";
 import { FakeCluster } from "../cluster/fake-cluster.ts";
 import { throttles } from "./aws-behaviours.ts";
@@ -16,7 +16,7 @@ withCleanup();
 
 const RESOLVERS = ["10.0.0.2:53", "10.0.1.2:53"];
 
-const spec = (more: Partial<SettleSpec> = {}): SettleSpec => ({
+const spec = (more: Partial<SettleDnsSpec> = {}): SettleDnsSpec => ({
   aws: ACCESS,
   dns: { names: ["shop.example"], resolvers: RESOLVERS },
   zoneId: "Z1",
@@ -55,8 +55,8 @@ class Place {
     return Promise.resolve(RESOLVERS.map((resolver) => answer(resolver, this.answers(resolver))));
   };
 
-  run(context = this.context(), more: Partial<SettleSpec> = {}) {
-    return settle(context, spec(more), this.aws, this.ask);
+  run(context = this.context(), more: Partial<SettleDnsSpec> = {}) {
+    return waitForRecords(context, spec(more), this.aws, this.ask);
   }
 }
 
@@ -102,17 +102,17 @@ describe("names that were moved", () => {
     place.answers = (resolver) => (resolver === RESOLVERS[1] ? "old" : "new");
     const refused = await refusal(place.run());
     expect(refused.message).toBe(
-      "shop.example do not lead to ingress-new everywhere; stale or silent: 10.0.1.2:53",
+      "shop.example do not point to ingress-new everywhere; stale or not answering: 10.0.1.2:53",
     );
     expect(place.seconds).toBeGreaterThan(60 + 120);
   });
 
-  it("need a load balancer to lead to", async () => {
+  it("need a load balancer to point to", async () => {
     const refused = await refusal(new Place().run(undefined, { target: { balancer: "ingress-other" } }));
     expect(refused.findings[0]?.code).toBe("BALANCER-ABSENT");
   });
 
-  it("may lead to machines, by their addresses", async () => {
+  it("may point to machines, by their addresses", async () => {
     const place = new Place();
     const [name, address] = ["shop.example", "10.1.0.1"];
     place.aws.records = () =>
@@ -129,8 +129,8 @@ describe("names that were moved", () => {
     };
     const target = { addresses: [address] };
     const limits = { successes: 2, intervalSeconds: 0.001, timeoutSeconds: 1_000 };
-    const outcome = await settle(place.context(), spec({ target, steady: limits }), place.aws, ask);
-    expect(outcome.summary).toContain("shop.example lead to 10.1.0.1: in Route 53 since");
+    const outcome = await waitForRecords(place.context(), spec({ target, steady: limits }), place.aws, ask);
+    expect(outcome.summary).toContain("shop.example point to 10.1.0.1: in Route 53 since");
     expect(place.seconds).toBe(220);
   });
 
@@ -141,7 +141,7 @@ describe("names that were moved", () => {
       facts(call, id);
       records(call, id);
     };
-    expect((await place.run()).summary).toContain("lead to ingress-new");
+    expect((await place.run()).summary).toContain("point to ingress-new");
   });
 });
 
@@ -165,7 +165,7 @@ describe("a wait that was interrupted", () => {
     expect(place.seconds).toBe(80);
   });
 
-  it.each<[string, Partial<SettleSpec>, (place: Place) => void]>([
+  it.each<[string, Partial<SettleDnsSpec>, (place: Place) => void]>([
     ["another attempt", { since: 8 }, () => undefined],
     [
       "another target",

@@ -205,6 +205,6 @@ describe.concurrent("a member that is not back", () => {
     expect(refused.findings.map((finding) => finding.code)).toContain(code);
     const last = refused.findings.at(-1);
     expect(last?.code).toBe("MEMBER-NOT-BACK");
-    expect(last?.repair).toMatch(/stage before.*replace the member.*restore the snapshot/u);
+    expect(last?.repair).toMatch(/previous stage.*replace the member.*restore the snapshot/u);
   });
 });

@@ -140,7 +140,7 @@ describe("a snapshot", () => {
     etcdutl({}, {}, undefined, "3.5.21");
     const { facts, context } = await take();
     expect(facts).not.toBeNull();
-    expect(context.lines.join("\n")).toContain("is older than etcd: 3.5.21 against 3.6.5");
+    expect(context.lines.join("\n")).toContain("3.5.21 is older than etcd 3.6.5");
   });
 
   it("of three members is whole with etcdutl 3.5 too, which counts members as keys and restores one of them", async () => {
@@ -148,7 +148,7 @@ describe("a snapshot", () => {
     etcdutl({ totalKey: 7 }, { totalKey: 5 }, undefined, "3.5.21");
     expect((await take(3)).error).toBeNull();
     etcdutl({}, { revision: 99 }, undefined, "3.5.21");
-    expect((await take(3)).error?.message).toMatch(/at revision 99, saved 7 at 100/);
+    expect((await take(3)).error?.message).toMatch(/at revision 99, but the snapshot has 7 at 100/);
   });
 
   it("may hold more than there was when it was begun", async () => {
@@ -230,7 +230,7 @@ describe("no snapshot is kept", () => {
         etcdutl({ revision: 99 });
       },
       1,
-      /of revision 99, older than 100/,
+      /has revision 99, but etcd was already at 100/,
     ],
     [
       "when restoring brings back less",
@@ -239,7 +239,7 @@ describe("no snapshot is kept", () => {
         etcdutl({}, { totalKey: 6 });
       },
       1,
-      /restored were 6 keys at revision 100, saved 7/,
+      /the restored copy has 6 keys at revision 100, but the snapshot has 7/,
     ],
     [
       "when the tool says nothing",

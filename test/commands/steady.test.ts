@@ -4,7 +4,7 @@ import { ApiError, UnreachableError } from "../../cluster/api.ts";
 import { Interrupted } from "../../cluster/interrupt.ts";
 import { holdsSteadily } from "../../commands/runtime/steady.ts";
 import { withCleanup } from "../cluster/cleanup.ts";
-import { testContext, untouchable } from "./context.ts";
+import { ignoringStalls, testContext, untouchable } from "./context.ts";
 
 withCleanup();
 
@@ -60,7 +60,7 @@ describe("a condition", () => {
   });
 
   it("is given up at the time limit, with the last reasons", async () => {
-    const context = testContext(untouchable);
+    const context = ignoringStalls(testContext(untouchable), 10);
     const spec = { ...fast, timeoutSeconds: 0.05 };
     const result = await holdsSteadily(context, spec, seeing([hold]));
     expect(result.findings).toEqual(hold);

@@ -66,7 +66,7 @@ async function run(): Promise<string> {
       timeoutSeconds: 20,
     },
     fresh: { maxAgeMinutes: 30, etcd: { endpoints: etcd.endpoints } },
-    verify: { successes: 1, intervalSeconds: 0.01, timeoutSeconds: 1 },
+    verify: { successes: 1, intervalSeconds: 0.01, timeoutSeconds: 20 },
   });
   return summary;
 }

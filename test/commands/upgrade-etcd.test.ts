@@ -4,7 +4,7 @@ import { Refusal } from "../../commands/runtime/context.ts";
 import { gate } from "../../commands/gates/judge.ts";
 import { upgradeControlPlane } from "../../commands/kubeadm/upgrade-control-plane.ts";
 import { settle } from "../../plans/upgrade/settings.ts";
-import { upgradeStages } from "../../plans/upgrade/stages.ts";
+import { upgradeStages } from "../../plans/upgrade/index.ts";
 import { FakeCluster } from "../cluster/fake-cluster.ts";
 import { failure, ok, withCertificates } from "../cluster/fake-server.ts";
 import { config, facts } from "../plans/settings.ts";

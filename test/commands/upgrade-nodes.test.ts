@@ -9,7 +9,14 @@ import { KubeadmFlags } from "../../config/upgrade.ts";
 import { FakeCluster, NODES, PODS } from "../cluster/fake-cluster.ts";
 import { withCertificates } from "../cluster/fake-server.ts";
 import type { WirePod } from "../cluster/wire.ts";
-import { snapshotIn, temporaryFolder, testContext, untouchable, type TestContext } from "./context.ts";
+import {
+  ignoringStalls,
+  snapshotIn,
+  temporaryFolder,
+  testContext,
+  untouchable,
+  type TestContext,
+} from "./context.ts";
 import { fakeEtcd } from "./upgrade-kit.ts";
 
 withCertificates();
@@ -74,7 +81,7 @@ describe("a machine", () => {
   it("is not trusted to have installed what it was asked for", async () => {
     const { spec } = machines(":", "v1.34.4");
     const refused = await refusal(on(spec).installKubeadm());
-    expect(refused.findings[0]?.message).toBe("kubeadm is v1.34.4 after its installation, wanted v1.35.4");
+    expect(refused.findings[0]?.message).toBe("kubeadm is v1.34.4 after its installation, expected v1.35.4");
   });
 
   it("that fails is told with exit status and what it said", async () => {
@@ -137,7 +144,7 @@ describe("a machine", () => {
   it("that does not answer is given up", async () => {
     const { spec } = machines("sleep 60");
     const refused = await refusal(on({ ...spec, timeoutSeconds: 0.5 }).run(["true"]));
-    expect(refused.findings[0]?.message).toContain("did not end within 0.5 s");
+    expect(refused.findings[0]?.message).toContain("did not finish within 0.5 s");
   });
 
   it("that cannot be reached at all is told as such", async () => {
@@ -176,7 +183,7 @@ describe("an upgrade of nodes", () => {
       },
     };
     const run = () =>
-      upgradeNodes.run(context, {
+      upgradeNodes.run(ignoringStalls(context, 100), {
         target: TARGET,
         nodes: [...nodes],
         controlPlane,

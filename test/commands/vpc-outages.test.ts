@@ -40,7 +40,7 @@ class Outage {
   }
 
   timing(context: TestContext): TestContext {
-    return { ...context, now: () => new Date(Date.now() + this.elapsed * 1_000) };
+    return { ...context, now: () => new Date(context.now().getTime() + this.elapsed * 1_000) };
   }
 }
 

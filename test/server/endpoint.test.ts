@@ -9,7 +9,7 @@ import { issuerOf } from "../../cluster/talos/tokens.ts";
 import { parseMachineConfig } from "../../cluster/talos/machine-config.ts";
 import { FakeCluster } from "../cluster/fake-cluster.ts";
 import { ok, withCertificates, type Answer, type Asked } from "../cluster/fake-server.ts";
-import { temporaryFolder, testContext, type TestContext } from "../commands/context.ts";
+import { ignoringStalls, temporaryFolder, testContext, type TestContext } from "../commands/context.ts";
 import { FakeTalosctl } from "./fake-talosctl.ts";
 import { machineConfigText } from "./samples.ts";
 
@@ -47,9 +47,18 @@ echo $(($(cat version) + 1)) > count; put count version
 case $patch in *unchanged*) [ -e ../deaf ] || put v1alpha1 persistent; exit;; esac
 case $patch in *issuers*) put "../$node.both" v1alpha1; put "../$node.both" persistent; exit;; esac
 case $mode in
-try) put v1alpha1 before; put "../$node.next" v1alpha1; touch trial; (sleep 1; [ -e trial ] && put before v1alpha1) >/dev/null 2>&1 & ;;
+try) put v1alpha1 before; put "../$node.next" v1alpha1; echo 0 > trial;;
 no-reboot) rm -f trial; put "../$node.next" v1alpha1; put "../$node.next" persistent; echo 'Apply was skipped: no changes detected.' >&2;;
 esac
+`,
+  );
+  // A trial lasts for three reads of the config, so its length does not depend on the machine's speed.
+  writeFileSync(
+    path.join(fake.folder, "on-get"),
+    `if [ -e trial ]; then
+  reads=$(cat trial)
+  if [ $reads -lt 3 ]; then echo $((reads + 1)) > trial; else mv before v1alpha1; rm trial; fi
+fi
 `,
   );
   cluster = await FakeCluster.start();
@@ -116,7 +125,7 @@ const spec = {
   steady: { successes: 1, intervalSeconds: 0.1, timeoutSeconds: 5 },
 };
 const inContext = async (run: (context: TestContext) => Promise<unknown>): Promise<TestContext> => {
-  const context = testContext(cluster.server.api);
+  const context = ignoringStalls(testContext(cluster.server.api), 150);
   await run(context);
   return context;
 };

@@ -99,6 +99,7 @@ cd "@/$node"
 case "$1 $2" in
 "version "*) printf 'Client:\\n\\tTag:         v1.13.9\\nServer:\\n\\tNODE:        %s\\n\\tTag:         v1.13.9\\n' "$node"; exit;;
 "get machineconfig")
+  [ ! -e ../on-get ] || . ../on-get
   case $3 in --*) ids="persistent v1alpha1";; *) ids=$3; [ -e "$3" ] || { echo "rpc error: code = NotFound" >&2; exit 1; };; esac
   for id in $ids; do
     [ ! -e $id ] || printf '{\\n    "metadata": {"id": "%s", "version": %s},\\n    "spec": %s\\n}\\n' $id "$(cat version)" "$(cat $id)"

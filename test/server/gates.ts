@@ -3,7 +3,8 @@ import { judge } from "../../analysis/conditions/index.ts";
 import type { World } from "../../analysis/world.ts";
 import type { Finding } from "../../analysis/finding.ts";
 import { Settings } from "../../plans/server/settings.ts";
-import { serverStages, type ServerStage } from "../../plans/server/stages.ts";
+import { serverStages } from "../../plans/server/index.ts";
+import type { ServerStage } from "../../plans/server/order.ts";
 import { exampleStack } from "../docs/example.ts";
 
 export const { server: example } = exampleStack("server");

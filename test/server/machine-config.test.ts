@@ -185,7 +185,7 @@ describe("the new machine's hostname", () => {
     const node = "small-1.new.example.com";
     const machines = { ...example.machines, new: { ...example.machines.new, node } };
     const [finding] = joinFindings(named(`hostname: ${node}`), {}, { ...example, machines });
-    expect(finding?.rule).toContain("the only voter would go");
+    expect(finding?.rule).toContain("even the only voter");
   });
 });
 

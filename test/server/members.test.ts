@@ -9,7 +9,7 @@ import { leaveMember } from "../../commands/etcd/leave-member.ts";
 import { FakeCluster, NODES } from "../cluster/fake-cluster.ts";
 import { withCertificates } from "../cluster/fake-server.ts";
 import type { WireNode } from "../cluster/wire.ts";
-import { snapshotIn, temporaryFolder, testContext } from "../commands/context.ts";
+import { ignoringStalls, snapshotIn, temporaryFolder, testContext } from "../commands/context.ts";
 import { FakeTalosctl } from "./fake-talosctl.ts";
 import { machineConfigText } from "./samples.ts";
 
@@ -47,7 +47,7 @@ const annotation = (node: string): string | undefined =>
 
 describe("a member that joins", () => {
   const run = (timeoutSeconds = steady.timeoutSeconds) =>
-    joinMember.run(testContext(cluster.server.api), {
+    joinMember.run(ignoringStalls(testContext(cluster.server.api), 60), {
       talos,
       etcd,
       machine: BIG,
@@ -71,14 +71,14 @@ describe("a member that joins", () => {
 2) ${fails("Unavailable", "write: broken pipe")};;
 *) mv booting $node;;
 esac`);
-    expect((await run(20)).summary).toContain("big is a voter");
+    expect((await run(20)).summary).toContain("big is an in-sync voter");
     expect(fake.calls).toHaveLength(3);
   });
 
   it("is waited for while etcd has no leader", async () => {
     fake.members(BOTH, ADDRESSES);
     for (const { address } of [OLD, BIG]) writeFileSync(path.join(fake.folder, address, "leaderless"), "");
-    expect((await run(20)).summary).toContain("big is a voter");
+    expect((await run(20)).summary).toContain("big is an in-sync voter");
   });
 
   it("is reported if it stays off", async () => {
@@ -88,7 +88,7 @@ esac`);
 
   it("is not waited for if it rejects its config, even over a certificate", async () => {
     onApply(fails("InvalidArgument", "issuing CA certificate is missing"));
-    await expect(run()).rejects.toThrow("does not take its config");
+    await expect(run()).rejects.toThrow("rejected its config");
     expect(fake.calls).toHaveLength(1);
   });
 
@@ -96,7 +96,7 @@ esac`);
     fake.members(BOTH, ADDRESSES);
     const first = await run();
     const since = annotation("big");
-    expect(first.summary).toContain(`TWO VOTERS NEED TWO since ${since ?? "?"}`);
+    expect(first.summary).toContain(`QUORUM NEEDS BOTH VOTERS since ${since ?? "?"}`);
     await run();
     expect(annotation("big")).toBe(since);
   });
@@ -124,7 +124,8 @@ esac`);
 describe("a member that leaves", () => {
   function run() {
     const out = temporaryFolder();
-    return leaveMember.run(testContext(cluster.server.api, { out, input: snapshotIn(out) }), {
+    const context = testContext(cluster.server.api, { out, input: snapshotIn(out) });
+    return leaveMember.run(ignoringStalls(context, 60), {
       talos,
       etcd,
       leaves: OLD,
@@ -192,7 +193,7 @@ describe("a member that leaves", () => {
     await run();
     expect(fake.calls).toEqual([RESET]);
     expect(cluster.find(NODES, "old")).toBeUndefined();
-  }, 10_000);
+  });
 
   it("stays where it is the only voter: a learner keeps nothing", async () => {
     fake.members(

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { retireMachines } from "../../commands/machines/retire.ts";
 import { FakeCluster, NODES } from "../cluster/fake-cluster.ts";
 import { failure, withCertificates } from "../cluster/fake-server.ts";
-import { snapshotIn, temporaryFolder, testContext } from "../commands/context.ts";
+import { ignoringStalls, snapshotIn, temporaryFolder, testContext } from "../commands/context.ts";
 import { FakeTalosctl } from "./fake-talosctl.ts";
 
 withCertificates();
@@ -34,10 +34,11 @@ afterEach(() => {
 
 function run(snapshot = true) {
   const out = temporaryFolder();
-  const context = testContext(cluster.server.api, { out, input: snapshot ? snapshotIn(out) : null });
+  const input = snapshot ? snapshotIn(out) : null;
+  const context = ignoringStalls(testContext(cluster.server.api, { out, input }), 10);
   const talos = { config: "talosconfig", controlPlanes: [BIG.address], workers: [ONE.address, TWO.address] };
   return retireMachines.run(
-    { ...context, now: () => new Date(Date.now() + skippedMs) },
+    { ...context, now: () => new Date(context.now().getTime() + skippedMs) },
     {
       talos,
       machines: [ONE, TWO],

@@ -125,7 +125,7 @@ describe("a machine config", () => {
   });
 
   it("says what is wrong with a text that is none, without any of it", () => {
-    expect(() => parseMachineConfig("token: topsecret")).toThrow(/^is no machine config/);
-    expect(() => parseMachineConfig("a: [topsecret")).toThrow(/^is no YAML: \w+ in line 1$/);
+    expect(() => parseMachineConfig("token: topsecret")).toThrow(/^is not a machine config/);
+    expect(() => parseMachineConfig("a: [topsecret")).toThrow(/^is not valid YAML: \w+ in line 1$/);
   });
 });

@@ -6,7 +6,7 @@ import type { Refusal } from "../../commands/runtime/context.ts";
 import { settleTokens } from "../../commands/endpoint/settle-tokens.ts";
 import { FakeCluster, PODS } from "../cluster/fake-cluster.ts";
 import { ok, withCertificates } from "../cluster/fake-server.ts";
-import { temporaryFolder, testContext } from "../commands/context.ts";
+import { ignoringStalls, temporaryFolder, testContext } from "../commands/context.ts";
 import { FakeTalosctl } from "./fake-talosctl.ts";
 
 withCertificates();
@@ -63,7 +63,7 @@ const has = (iss: string, iat?: number): void => {
   writeFileSync(path.join(fake.folder, MACHINE, file), token(iss, iat));
 };
 const run = (restartSlow = false, timeoutSeconds = 0.1) =>
-  settleTokens.run(testContext(cluster.server.api), {
+  settleTokens.run(ignoringStalls(testContext(cluster.server.api), 100), {
     restartSlow,
     talos: { config: "talosconfig", controlPlanes: [MACHINE], workers: [] },
     machines: { old: MACHINE },
@@ -82,7 +82,7 @@ it("waits until the kubelet has renewed them; no token is in what is kept", asyn
     return review(asked);
   };
   const outcome = await run(false, 20);
-  expect(outcome.summary).toBe(`all 1 tokens are of ${NAMED}, and accepted`);
+  expect(outcome.summary).toBe(`all 1 tokens are from ${NAMED} and are accepted`);
   expect(outcome.seen).toMatchObject({ before: { all: 1, old: 1, refused: 0 } });
   expect(JSON.stringify(outcome)).not.toContain(token(NAMED));
 });
@@ -99,7 +99,7 @@ it("names the pod whose token is refused", async () => {
 
 it("stops at once, and says until when, if a token will not be renewed in time", async () => {
   has(FORMER, NOW);
-  const message = `keeps its token of ${FORMER} until ${new Date((NOW + RENEWAL) * 1_000).toISOString()}`;
+  const message = `keeps its token from ${FORMER} until ${new Date((NOW + RENEWAL) * 1_000).toISOString()}`;
   await expect(run()).rejects.toMatchObject({ findings: [{ code: "TOKEN-SLOW", message }] });
   expect(cluster.server.asked.filter(({ method }) => method === "PATCH")).toEqual([]);
 });

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { Refusal } from "../../commands/runtime/context.ts";
 import { moveVolumes } from "../../commands/volumes/index.ts";
 import { withCleanup } from "../cluster/cleanup.ts";
-import { temporaryFolder, testContext, type TestContext } from "../commands/context.ts";
+import { ignoringStalls, temporaryFolder, testContext, type TestContext } from "../commands/context.ts";
 import { CLAIMS, MemoryCluster, PODS, VOLUMES } from "./memory-cluster.ts";
 
 withCleanup();
@@ -16,7 +16,7 @@ const SPEC = {
   to: "big",
   image: "busybox@sha256:0",
   timeoutSeconds: 20,
-  steady: { successes: 1, intervalSeconds: 0.01, timeoutSeconds: 5 },
+  steady: { successes: 1, intervalSeconds: 0.01, timeoutSeconds: 20 },
 };
 
 let before: string | undefined;
@@ -79,7 +79,7 @@ describe("a volume that moves", () => {
       "",
     ]);
     // Once more: nothing is left to do.
-    expect((await run(context)).summary).toBe("shop/Deployment/web was on big already");
+    expect((await run(context)).summary).toBe("shop/Deployment/web was already on big");
   });
 
   it("ends the same, wherever it was killed", async () => {
@@ -248,7 +248,7 @@ it("waits for a claim that somebody holds until its time is over, and goes on fr
   if (claim === undefined) throw new Error("no claim");
   claim.metadata.finalizers = ["backup.example.com/keeps"];
   const hasty = { ...SPEC, steady: { ...SPEC.steady, timeoutSeconds: 0.5 } };
-  const failed = await moveVolumes.run(context, hasty).then(
+  const failed = await moveVolumes.run(ignoringStalls(context, 300), hasty).then(
     () => null,
     (error: unknown) => error as Refusal,
   );

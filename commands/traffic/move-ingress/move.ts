@@ -1,28 +1,55 @@
-/** The move itself: looks, evicts what may go now, looks again. */
+/** The loop that moves the ingress pods: observe, evict the pods that can go now, repeat. */
 import { BudgetIndex } from "../../../analysis/budgets/budgets.ts";
 import { isServing, servicePods } from "../../../analysis/conditions/services.ts";
-import { placeText } from "../../../analysis/conditions/vpc/selection.ts";
 import { podKey } from "../../../analysis/drain/filters.ts";
-import type { Finding } from "../../../analysis/finding.ts";
+import { defineRule, type Finding } from "../../../analysis/finding.ts";
 import type { Inventory, PodFacts, ServiceFacts } from "../../../analysis/inventory.ts";
 import { evict } from "../../../cluster/actions.ts";
+import { pause, throwIfStopped } from "../../../cluster/interrupt.ts";
 import { readWorkloads } from "../../../cluster/inventory.ts";
 import type { LiveCollection } from "../../../cluster/live.ts";
-import { pause, throwIfStopped } from "../../../cluster/interrupt.ts";
+import { passes } from "../../../cluster/patience.ts";
 import { Refusal, type Context } from "../../runtime/context.ts";
 import type { Entry, Journal } from "../../runtime/journal.ts";
-import { passes } from "../../../cluster/patience.ts";
-import type { MoveSpec } from "./index.ts";
 import { replicasOf } from "./replicas.ts";
-import { placeOf, type Place, type Sides } from "./sides.ts";
+import { sideText, type NodeLocation, type Sides } from "./sides.ts";
+import type { MoveSpec } from "./spec.ts";
 import type { IngressTargets } from "./targets.ts";
 
+const INGRESS_CAME_BACK = defineRule({
+  code: "INGRESS-CAME-BACK",
+  severity: "refuse",
+  rule: "replacement ingress pods must stay off the old workers, which need a taint that these pods do not tolerate",
+  repair: "check the node's taints and the pod's tolerations, then run `pulumi up` again",
+});
+
+const INGRESS_STUCK = defineRule({
+  code: "INGRESS-STUCK",
+  severity: "refuse",
+  rule: "every ingress pod must be Ready on a new worker within the time limit",
+  repair: "inspect the pod with `kubectl describe pod`, then run `pulumi up` again to resume",
+});
+
+const INGRESS_FEW = defineRule({
+  code: "INGRESS-FEW",
+  severity: "refuse",
+  rule: "an ingress pod has moved only when its replacement is Ready",
+  repair: "find out why the replacement pods are not created or not Ready",
+});
+
+const INGRESS_REFUSED = defineRule({
+  code: "INGRESS-REFUSED",
+  severity: "refuse",
+  rule: "an eviction is not retried if the API server rejects it for a reason that waiting cannot fix",
+  repair: "fix what the API server reports, then run `pulumi up` again",
+});
+
 export interface MoveTiming {
-  /** Between two looks; the watch keeps what is looked at true. */
+  /** The loop's interval. A watch keeps the pods up to date. */
   readonly lookMs: number;
-  /** A budget that said no is asked again after this. */
+  /** The delay before retrying an eviction that a PodDisruptionBudget blocked. */
   readonly retryMs: number;
-  /** Nodes that nobody knows, and how many replicas are wanted, are looked up at most so often. */
+  /** The minimum time between two look-ups of unknown nodes or of the desired replicas. */
   readonly refreshMs: number;
 }
 
@@ -37,7 +64,7 @@ export interface MoveArgs {
   readonly pods: LiveCollection<PodFacts>;
   readonly journal: Journal<Entry>;
   readonly timing: MoveTiming;
-  /** Null: a node without an ingress pod forwards to one. */
+  /** Null if every node forwards traffic to the ingress pods. */
   readonly targets: IngressTargets | null;
 }
 
@@ -45,18 +72,18 @@ export interface Moved {
   readonly evicted: number;
   /** Ready pods on the new side. */
   readonly serving: number;
-  /** Least Ready pods of the Service seen at any look. */
+  /** The lowest number of Ready pods that was observed. */
   readonly leastServing: number;
   readonly pods: readonly { readonly pod: string; readonly node: string | null }[];
 }
 
-interface Standing {
-  readonly old: readonly { readonly pod: PodFacts; readonly place: Place }[];
+interface PodsBySide {
+  readonly old: readonly { readonly pod: PodFacts; readonly location: NodeLocation }[];
   readonly new: readonly PodFacts[];
   readonly elsewhere: readonly PodFacts[];
-  /** On a node that is not known yet: it may be an old one. */
+  /** A pod runs on a node that is not known yet, and may be an old one. */
   readonly unknown: boolean;
-  /** Ready ones anywhere. */
+  /** The number of Ready pods on all nodes. */
   readonly serving: number;
 }
 
@@ -64,57 +91,57 @@ export class Move {
   readonly #args: MoveArgs;
   readonly #budgets: BudgetIndex;
   readonly #deadline: number;
-  /** Pods that were there when the command began: another one on an old node has come back. */
-  readonly #first: ReadonlySet<string>;
-  /** Ready pods there are to be when no move is under way. */
-  #want: number;
-  /** Moves under way, by the pod's UID: until it is gone, and a substitute for it is Ready. */
-  readonly #open = new Map<string, { readonly entry: Entry; readonly zone: string }>();
-  /** Zones of pods, by UID, that stay until nothing is sent to their nodes any more. */
-  readonly #leaving = new Map<string, string>();
+  /** The pods that existed at the start. Any other pod on an old node is a replacement that came back. */
+  readonly #initialPods: ReadonlySet<string>;
+  /** The number of Ready pods to expect when no move is in progress. */
+  #expected: number;
+  /** Moves in progress, by pod UID. A move ends when the pod is gone and its replacement is Ready. */
+  readonly #moving = new Map<string, { readonly entry: Entry; readonly zone: string }>();
+  /** The zone of each pod, by UID, that is waiting for its node to drain from the target groups. */
+  readonly #draining = new Map<string, string>();
   readonly #retryAt = new Map<string, number>();
   #blockedBy = "";
   #evicted = 0;
-  #least: number;
+  #leastServing: number;
   #refreshedAt = 0;
   #countedAt = 0;
-  #told = "";
+  #reported = "";
 
   constructor(args: MoveArgs) {
     this.#args = args;
     this.#budgets = new BudgetIndex(args.inventory.budgets);
     this.#deadline = args.context.now().getTime() + args.spec.timeoutSeconds * 1_000;
     const pods = this.#servicePods();
-    this.#first = new Set(pods.map(({ uid }) => uid));
-    this.#want = pods.filter(isServing).length;
-    this.#least = this.#want;
+    this.#initialPods = new Set(pods.map(({ uid }) => uid));
+    this.#expected = pods.filter(isServing).length;
+    this.#leastServing = this.#expected;
   }
 
   async run(): Promise<Moved> {
     const { context, spec } = this.#args;
-    this.#takeUp();
+    this.#resume();
     for (;;) {
       throwIfStopped(context.signal);
-      const standing = await this.#look();
-      await this.#close(standing);
-      const { old, unknown } = standing;
-      if (old.length === 0 && !unknown && this.#open.size === 0 && standing.new.some(isServing)) {
+      const current = await this.#observe();
+      await this.#finishMoves(current);
+      const { old, unknown } = current;
+      if (old.length === 0 && !unknown && this.#moving.size === 0 && current.new.some(isServing)) {
         return {
           evicted: this.#evicted,
-          serving: standing.new.filter(isServing).length,
-          leastServing: this.#least,
+          serving: current.new.filter(isServing).length,
+          leastServing: this.#leastServing,
           pods: this.#servicePods().map((pod) => ({ pod: podKey(pod), node: pod.nodeName })),
         };
       }
-      this.#demandNoReturn(standing);
+      this.#refuseIfPodCameBack(current);
       if (context.now().getTime() > this.#deadline)
         throw new Refusal(
-          `the ingress pods did not all reach ${placeText(placeOf(spec, "new"))} within ${spec.timeoutSeconds} s`,
-          this.#stuck(standing),
-          { evicted: this.#evicted, leastServing: this.#least },
+          `the ingress pods did not all reach ${sideText(spec, "new")} within ${spec.timeoutSeconds} s`,
+          this.#stuckFindings(current),
+          { evicted: this.#evicted, leastServing: this.#leastServing },
         );
-      await this.#evictNext(standing);
-      this.#tell(standing);
+      await this.#evictNext(current);
+      this.#report(current);
       await pause(this.#args.timing.lookMs, context.signal);
     }
   }
@@ -123,7 +150,7 @@ export class Move {
     return servicePods({ pods: [...this.#args.pods.items.values()] }, this.#args.service);
   }
 
-  async #look(): Promise<Standing> {
+  async #observe(): Promise<PodsBySide> {
     const { sides } = this.#args;
     const pods = this.#servicePods();
     const isUnknown = ({ nodeName }: PodFacts): boolean =>
@@ -132,21 +159,21 @@ export class Move {
       this.#refreshedAt = this.#now();
       await this.#tryTo(() => sides.refresh());
     }
-    const placed = pods.map((pod) => ({
+    const located = pods.map((pod) => ({
       pod,
-      place: pod.nodeName === null ? undefined : sides.of(pod.nodeName),
+      location: pod.nodeName === null ? undefined : sides.of(pod.nodeName),
     }));
-    const on = (side: Place["side"]): PodFacts[] =>
-      placed.filter(({ place }) => place?.side === side).map(({ pod }) => pod);
+    const on = (side: NodeLocation["side"]): PodFacts[] =>
+      located.filter(({ location }) => location?.side === side).map(({ pod }) => pod);
     const serving = pods.filter(isServing).length;
-    this.#least = Math.min(this.#least, serving);
-    for (const uid of this.#leaving.keys())
-      if (!pods.some((pod) => pod.uid === uid)) this.#leaving.delete(uid);
+    this.#leastServing = Math.min(this.#leastServing, serving);
+    for (const uid of this.#draining.keys())
+      if (!pods.some((pod) => pod.uid === uid)) this.#draining.delete(uid);
     return {
-      old: placed.flatMap(({ pod, place }) => (place?.side === "old" ? [{ pod, place }] : [])),
+      old: located.flatMap(({ pod, location }) => (location?.side === "old" ? [{ pod, location }] : [])),
       new: on("new"),
-      elsewhere: placed
-        .filter(({ place }) => place === undefined || place.side === "other")
+      elsewhere: located
+        .filter(({ location }) => location === undefined || location.side === "other")
         .map(({ pod }) => pod),
       unknown: pods.some(isUnknown),
       serving,
@@ -161,7 +188,7 @@ export class Move {
     return this.#now() - last > this.#args.timing.refreshMs;
   }
 
-  /** A look that may as well be taken a little later. */
+  /** Ignores a transient error, because the loop will try again. */
   async #tryTo(look: () => Promise<void>): Promise<void> {
     try {
       await look();
@@ -171,94 +198,95 @@ export class Move {
     }
   }
 
-  /** Moves that an earlier run began, and did not live to see the end of, are still under way. */
-  #takeUp(): void {
+  /** Resumes the moves that an interrupted run started. */
+  #resume(): void {
     const { journal, pods, sides, inventory, service } = this.#args;
     const last = new Map(journal.entries.map((entry) => [entry.uid, entry]));
     for (const [uid, entry] of last) {
       const pod = pods.items.get(uid);
       if (entry.event !== "gone" && (pod === undefined || pod.terminating))
-        this.#open.set(uid, { entry, zone: sides.of(entry.node)?.zone ?? "" });
+        this.#moving.set(uid, { entry, zone: sides.of(entry.node)?.zone ?? "" });
     }
-    // Their substitutes may be Ready by now: then none is missing.
+    // Their replacements may already be Ready, so cap the count at the desired replicas.
     const replicas = replicasOf(service, inventory.workloads);
-    if (replicas !== null) this.#want = Math.min(this.#want + this.#open.size, replicas);
+    if (replicas !== null) this.#expected = Math.min(this.#expected + this.#moving.size, replicas);
   }
 
-  /** A move is over when its pod is gone and one more is Ready than with it still under way. */
-  async #close({ serving }: Standing): Promise<void> {
-    for (const [uid, { entry }] of [...this.#open]) {
+  /** Finishes each move whose pod is gone, once the number of Ready pods has recovered by one. */
+  async #finishMoves({ serving }: PodsBySide): Promise<void> {
+    for (const [uid, { entry }] of [...this.#moving]) {
       if (this.#args.pods.items.has(uid)) continue;
-      if (serving < this.#want - (this.#open.size - 1)) {
-        await this.#countAgain();
+      if (serving < this.#expected - (this.#moving.size - 1)) {
+        await this.#refreshReplicas();
         continue;
       }
-      this.#open.delete(uid);
-      await this.#note(entry, "gone");
+      this.#moving.delete(uid);
+      await this.#record(entry, "gone");
       this.#args.context.progress(`pod ${entry.pod} moved`);
     }
   }
 
-  /** An autoscaler may have taken replicas away: nobody waits for a substitute that is not to come. */
-  async #countAgain(): Promise<void> {
+  /** An autoscaler may have scaled down, and then no replacement pod will come. */
+  async #refreshReplicas(): Promise<void> {
     const { context, service } = this.#args;
     if (!this.#isDue(this.#countedAt)) return;
     this.#countedAt = this.#now();
     await this.#tryTo(async () => {
       const replicas = replicasOf(service, await readWorkloads(context.api));
-      if (replicas !== null) this.#want = Math.min(this.#want, replicas);
+      if (replicas !== null) this.#expected = Math.min(this.#expected, replicas);
     });
   }
 
-  async #note(entry: Entry, event: Entry["event"]): Promise<void> {
+  async #record(entry: Entry, event: Entry["event"]): Promise<void> {
     await this.#args.journal.write({ ...entry, event, at: this.#args.context.now().toISOString() });
   }
 
-  /** A substitute that lands on an old node would be evicted again and again. */
-  #demandNoReturn({ old }: Standing): void {
-    const back = old.filter(({ pod }) => !this.#first.has(pod.uid));
+  /** A replacement pod on an old node would cause an endless loop of evictions. */
+  #refuseIfPodCameBack({ old }: PodsBySide): void {
+    const back = old.filter(({ pod }) => !this.#initialPods.has(pod.uid));
     if (back.length === 0) return;
     throw new Refusal(
       "an ingress pod came back",
-      back.map(({ pod }) => ({
-        code: "INGRESS-CAME-BACK",
-        severity: "refuse",
-        subject: `pod ${podKey(pod)}`,
-        message: `was made in the meantime and is on node ${pod.nodeName ?? ""} in ${placeText(placeOf(this.#args.spec, "old"))} again`,
-        rule: "the old workers carry a taint that the ingress pods do not tolerate",
-        repair: `see that the node carries the taint (kubectl describe node ${pod.nodeName ?? ""}) and what the pod tolerates, then \`pulumi up\` again`,
-      })),
-      { evicted: this.#evicted, leastServing: this.#least },
+      back.map(({ pod }) =>
+        INGRESS_CAME_BACK(
+          `pod ${podKey(pod)}`,
+          `was created during the move and is on node ${pod.nodeName ?? ""} in ${sideText(this.#args.spec, "old")} again`,
+          {
+            repair: `check the node's taints (kubectl describe node ${pod.nodeName ?? ""}) and the pod's tolerations, then run \`pulumi up\` again`,
+          },
+        ),
+      ),
+      { evicted: this.#evicted, leastServing: this.#leastServing },
     );
   }
 
-  async #evictNext(standing: Standing): Promise<void> {
-    for (const { pod, place } of standing.old) {
-      if (!this.#mayGo(pod, place, standing)) continue;
-      if (await this.#isLetGo(pod, place)) await this.#evictOne(pod, place.zone);
+  async #evictNext(current: PodsBySide): Promise<void> {
+    for (const { pod, location } of current.old) {
+      if (!this.#mayEvict(pod, location, current)) continue;
+      if (await this.#releaseTarget(pod, location)) await this.#evictOne(pod, location.zone);
     }
   }
 
-  #mayGo(pod: PodFacts, { zone }: Place, standing: Standing): boolean {
-    const now = this.#args.context.now().getTime();
-    if (pod.terminating || this.#open.has(pod.uid) || (this.#retryAt.get(pod.uid) ?? 0) > now) return false;
-    // What does not serve may go at any time.
+  #mayEvict(pod: PodFacts, { zone }: NodeLocation, current: PodsBySide): boolean {
+    const now = this.#now();
+    if (pod.terminating || this.#moving.has(pod.uid) || (this.#retryAt.get(pod.uid) ?? 0) > now) return false;
+    // A pod that is not serving can be evicted at any time.
     if (!isServing(pod)) return true;
-    const leaving = [...this.#leaving].flatMap(([uid, one]) => (uid === pod.uid ? [] : [one]));
-    const open = [...[...this.#open.values()].map((one) => one.zone), ...leaving];
-    if (open.includes(zone)) return false;
-    // Without a budget nobody else keeps the number up: then one at a time in all zones.
-    if (this.#budgets.covering(pod).length === 0 && open.length > 0) return false;
-    const left = standing.old.filter((one) => one.pod.uid !== pod.uid && this.#stays(one.pod)).length;
-    return left > 0 || standing.new.some(isServing);
+    const leaving = [...this.#draining].flatMap(([uid, one]) => (uid === pod.uid ? [] : [one]));
+    const busyZones = [...[...this.#moving.values()].map((one) => one.zone), ...leaving];
+    if (busyZones.includes(zone)) return false;
+    // Without a budget nothing else protects availability, so only one pod moves at a time across all zones.
+    if (this.#budgets.covering(pod).length === 0 && busyZones.length > 0) return false;
+    const left = current.old.filter((one) => one.pod.uid !== pod.uid && this.#stays(one.pod)).length;
+    return left > 0 || current.new.some(isServing);
   }
 
-  /** Serves, and is not about to go. */
+  /** Whether the pod is serving and is not about to be evicted. */
   #stays = (pod: PodFacts): boolean =>
-    isServing(pod) && !this.#open.has(pod.uid) && !this.#leaving.has(pod.uid);
+    isServing(pod) && !this.#moving.has(pod.uid) && !this.#draining.has(pod.uid);
 
-  /** Whether nothing is sent to its node any more; asks for it. */
-  async #isLetGo(pod: PodFacts, { instance, zone }: Place): Promise<boolean> {
+  /** Requests the deregistration of the pod's node. Returns true once the node gets no more traffic. */
+  async #releaseTarget(pod: PodFacts, { instance, zone }: NodeLocation): Promise<boolean> {
     const { targets, sides } = this.#args;
     if (targets === null || !isServing(pod)) return true;
     const staying = this.#servicePods().filter((one) => one.uid !== pod.uid && this.#stays(one));
@@ -267,8 +295,8 @@ export class Move {
     await this.#tryTo(async () => {
       const release = await targets.release(instance, serving);
       free = release === "free";
-      if (release === "leaving") this.#leaving.set(pod.uid, zone);
-      else this.#leaving.delete(pod.uid);
+      if (release === "leaving") this.#draining.set(pod.uid, zone);
+      else this.#draining.delete(pod.uid);
       if (release === "needed") this.#blockedBy = `${podKey(pod)}: no other node is a healthy target yet`;
     });
     return free;
@@ -285,81 +313,70 @@ export class Move {
       owner: pod.controller === null ? null : `${pod.controller.kind}/${pod.controller.name}`,
       budgets: this.#budgets.covering(pod).map(({ name }) => name),
     };
-    await this.#note(entry, "asked");
+    await this.#record(entry, "asked");
     const answer = await evict(context.api, pod);
     if (answer.result === "accepted") {
-      this.#open.set(pod.uid, { entry, zone });
+      this.#moving.set(pod.uid, { entry, zone });
       this.#evicted += 1;
       this.#blockedBy = "";
-      await this.#note(entry, "accepted");
+      await this.#record(entry, "accepted");
       context.progress(`evicting pod ${entry.pod} (${zone})`);
       return;
     }
     if (answer.result === "refused")
-      throw new Refusal("an ingress pod may not be evicted", [refusedFinding(pod, answer.message)]);
+      throw new Refusal("an ingress pod cannot be evicted", [
+        INGRESS_REFUSED(`pod ${podKey(pod)}`, answer.message),
+      ]);
     this.#retryAt.set(pod.uid, this.#now() + this.#args.timing.retryMs);
     if (answer.result === "gone") return;
-    if (answer.result === "blocked") await this.#note(entry, "blocked");
+    if (answer.result === "blocked") await this.#record(entry, "blocked");
     this.#blockedBy = `${podKey(pod)}: ${answer.message}`;
   }
 
-  #tell(standing: Standing): void {
+  #report(current: PodsBySide): void {
     const { context } = this.#args;
     const line =
-      `${standing.new.filter(isServing).length} Ready on new workers, ${standing.old.length} left on old ones` +
+      `${current.new.filter(isServing).length} Ready on new workers, ${current.old.length} left on old ones` +
       (this.#blockedBy === "" ? "" : `; waiting for ${this.#blockedBy}`);
-    if (line !== this.#told) context.progress(line);
-    this.#told = line;
+    if (line !== this.#reported) context.progress(line);
+    this.#reported = line;
   }
 
-  #stuck(standing: Standing): Finding[] {
-    const finding = (pod: PodFacts, message: string): Finding => ({
-      code: "INGRESS-STUCK",
-      severity: "refuse",
-      subject: `pod ${podKey(pod)}`,
-      message,
-      rule: "a move that does not go on stops with its reasons",
-      repair: `kubectl -n ${pod.namespace} describe pod ${pod.name}; then \`pulumi up\` again goes on from here`,
-    });
+  #stuckFindings(current: PodsBySide): Finding[] {
+    const { namespace, service } = this.#args.spec;
+    const finding = (pod: PodFacts, message: string): Finding =>
+      INGRESS_STUCK(`pod ${podKey(pod)}`, message, {
+        repair: `kubectl -n ${pod.namespace} describe pod ${pod.name}; then run \`pulumi up\` again to resume`,
+      });
     return [
-      ...standing.old.map(({ pod }) =>
+      ...current.old.map(({ pod }) =>
         finding(
           pod,
           pod.terminating
-            ? `is ending on node ${pod.nodeName ?? ""} and not gone`
+            ? `is still terminating on node ${pod.nodeName ?? ""}`
             : `is still on node ${pod.nodeName ?? ""}${this.#blockedBy === "" ? "" : `; ${this.#blockedBy}`}`,
         ),
       ),
-      ...standing.new
+      ...current.new
         .filter((pod) => !isServing(pod))
         .map((pod) => finding(pod, `is on node ${pod.nodeName ?? ""} and not Ready`)),
-      ...standing.elsewhere.map((pod) =>
+      ...current.elsewhere.map((pod) =>
         finding(
           pod,
-          pod.nodeName === null ? "is not scheduled" : `is on node ${pod.nodeName}, on neither side`,
+          pod.nodeName === null
+            ? "is not scheduled"
+            : `is on node ${pod.nodeName}, which is neither an old nor a new worker`,
         ),
       ),
-      ...(standing.serving >= this.#want
+      ...(current.serving >= this.#expected
         ? []
         : [
-            {
-              code: "INGRESS-FEW",
-              severity: "refuse" as const,
-              subject: `Service ${this.#args.spec.namespace}/${this.#args.spec.service}`,
-              message: `${standing.serving} Ready pods, ${this.#want} when the move began`,
-              rule: "a move is over when the substitute is Ready",
-              repair: `kubectl -n ${this.#args.spec.namespace} get pods -o wide; look for what keeps them from being made or Ready`,
-            },
+            INGRESS_FEW(
+              `Service ${namespace}/${service}`,
+              `has ${current.serving} Ready pods, but had ${this.#expected} when the move began`,
+              { repair: `${INGRESS_FEW.repair}: kubectl -n ${namespace} get pods -o wide` },
+            ),
           ]),
     ];
   }
 }
-
-const refusedFinding = (pod: PodFacts, message: string): Finding => ({
-  code: "INGRESS-REFUSED",
-  severity: "refuse",
-  subject: `pod ${podKey(pod)}`,
-  message,
-  rule: "the API server's answer will not get better by waiting",
-  repair: "mend what it names, then `pulumi up` again",
-});

@@ -1,7 +1,7 @@
-/** How many pods there are to be behind a Service. */
+/** The desired number of pods behind a Service. */
 import type { ServiceFacts, WorkloadFacts } from "../../../analysis/inventory.ts";
 
-/** Of the workloads whose pods it selects; null where there is none, or one has no such number. */
+/** Sums the replicas of the workloads that the Service selects. Null if there are none, or one has no replica count. */
 export function replicasOf(
   { namespace, selector }: Pick<ServiceFacts, "namespace" | "selector">,
   workloads: readonly WorkloadFacts[],
@@ -11,7 +11,7 @@ export function replicasOf(
     ({ podLabels, controller, ...one }) =>
       one.namespace === namespace &&
       Object.entries(selector).every(([key, value]) => podLabels[key] === value) &&
-      // A Deployment's ReplicaSets count with it.
+      // Skip a Deployment's ReplicaSets, which would count twice.
       (controller === null || !known.has(controller.uid)),
   );
   if (behind.length === 0) return null;

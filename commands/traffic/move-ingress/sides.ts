@@ -1,25 +1,28 @@
-/** On which side a node is, also when it joined after the command began. */
+/** Tracks whether each node is on the old or the new side, including nodes that join while the command runs. */
 import type { V1Node } from "@kubernetes/client-node";
 import type { AwsFacts } from "../../../analysis/aws.ts";
+import { placeText } from "../../../analysis/conditions/vpc/selection.ts";
 import type { Inventory } from "../../../analysis/inventory.ts";
 import { workersOf, type WorkerQuestion } from "../../../analysis/vpc/select.ts";
 import type { Api } from "../../../cluster/api.ts";
 import type { AwsSide } from "../../../cluster/aws/side.ts";
 import { nodeFacts } from "../../../cluster/inventory.ts";
-import type { MoveSpec } from "./index.ts";
+import type { MoveSpec } from "./spec.ts";
 
 export type Side = "old" | "new" | "other";
 
-/** Whose workers are on this side. */
-export const placeOf = ({ aws, from, to, apart }: MoveSpec, side: "old" | "new"): WorkerQuestion => ({
+/** Selects the workers of one side. */
+export const workersOn = ({ aws, from, to, apart }: MoveSpec, side: "old" | "new"): WorkerQuestion => ({
   clusterTag: aws.clusterTag,
   ...(side === "old" ? { vpc: from, groups: apart?.from } : { vpc: to, groups: apart?.to }),
 });
 
-export interface Place {
+export const sideText = (spec: MoveSpec, side: "old" | "new"): string => placeText(workersOn(spec, side));
+
+export interface NodeLocation {
   readonly side: Side;
   readonly zone: string;
-  /** Empty where nobody knows it. */
+  /** Empty if unknown. */
   readonly instance: string;
 }
 
@@ -29,7 +32,7 @@ export class Sides {
   readonly #spec: MoveSpec;
   #inventory: Inventory;
   #facts: AwsFacts;
-  #places: ReadonlyMap<string, Place>;
+  #locations: ReadonlyMap<string, NodeLocation>;
 
   constructor(api: Api, aws: AwsSide, spec: MoveSpec, inventory: Inventory, facts: AwsFacts) {
     this.#api = api;
@@ -37,12 +40,12 @@ export class Sides {
     this.#spec = spec;
     this.#inventory = inventory;
     this.#facts = facts;
-    this.#places = this.#sort();
+    this.#locations = this.#locate();
   }
 
   /** Undefined for a node that is not known yet. */
-  of(node: string): Place | undefined {
-    return this.#places.get(node);
+  of(node: string): NodeLocation | undefined {
+    return this.#locations.get(node);
   }
 
   /** Reads nodes and instances again. */
@@ -53,18 +56,18 @@ export class Sides {
     ]);
     this.#inventory = { ...this.#inventory, nodes: nodes.items.map(nodeFacts) };
     this.#facts = { ...this.#facts, instances };
-    this.#places = this.#sort();
+    this.#locations = this.#locate();
   }
 
-  #sort(): ReadonlyMap<string, Place> {
-    const places = new Map<string, Place>(
+  #locate(): ReadonlyMap<string, NodeLocation> {
+    const locations = new Map<string, NodeLocation>(
       this.#inventory.nodes.map(({ name }) => [name, { side: "other", zone: "", instance: "" }]),
     );
     for (const side of ["old", "new"] as const) {
-      const { workers } = workersOf(this.#inventory, this.#facts, placeOf(this.#spec, side));
+      const { workers } = workersOf(this.#inventory, this.#facts, workersOn(this.#spec, side));
       for (const { node, instance } of workers)
-        places.set(node.name, { side, zone: instance.zone, instance: instance.id });
+        locations.set(node.name, { side, zone: instance.zone, instance: instance.id });
     }
-    return places;
+    return locations;
   }
 }

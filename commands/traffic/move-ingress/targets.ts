@@ -1,6 +1,6 @@
 /**
- * With externalTrafficPolicy `Local` a node drops what arrives from the moment on that its last ingress pod ends, while load balancers
- * send to it until their health checks have failed often enough. So it leaves the target group first, and its pod stays until it has.
+ * With externalTrafficPolicy `Local`, a node drops traffic as soon as its last ingress pod stops, but load balancers
+ * keep using it until enough health checks fail. So the node is deregistered and drained before its pod is evicted.
  * Sources: Kubernetes docs, "Traffic policies"; ELB API reference, DeregisterTargets.
  */
 import type { TargetFacts } from "../../../analysis/aws.ts";
@@ -8,8 +8,8 @@ import type { AwsSide } from "../../../cluster/aws/side.ts";
 import { isRegistered } from "../targets.ts";
 
 /**
- * - `free`: nothing is sent to it any more.
- * - `leaving`: it was deregistered, and open connections go on for the deregistration delay.
+ * - `free`: the instance no longer gets traffic.
+ * - `leaving`: it was deregistered, and open connections continue for the deregistration delay.
  * - `needed`: no other target would serve.
  */
 export type Release = "free" | "leaving" | "needed";
@@ -18,27 +18,27 @@ export class IngressTargets {
   readonly #aws: AwsSide;
   readonly #arns: readonly string[];
   readonly #now: () => Date;
-  readonly #lookMs: number;
+  readonly #pollMs: number;
   #targets: ReadonlyMap<string, readonly TargetFacts[]> = new Map();
-  #lookedAt = Number.NEGATIVE_INFINITY;
+  #refreshedAt = Number.NEGATIVE_INFINITY;
 
   /**
-   * @param arns  of all target groups of load balancers that may still send to the pods
-   * @param lookMs  between two looks at the targets
+   * @param arns  all target groups that may still send traffic to the pods
+   * @param pollMs  the minimum time between two reads of the targets
    */
-  constructor(aws: AwsSide, arns: readonly string[], now: () => Date, lookMs: number) {
+  constructor(aws: AwsSide, arns: readonly string[], now: () => Date, pollMs: number) {
     this.#aws = aws;
     this.#arns = arns;
     this.#now = now;
-    this.#lookMs = lookMs;
+    this.#pollMs = pollMs;
   }
 
   /**
-   * Asks for an instance to be let go of, once there is another one to serve. To be called again until it is free.
+   * Deregisters an instance once another one can serve. Call it repeatedly until it returns `free`.
    * @param serving  instances with a Ready ingress pod that stays
    */
   async release(instance: string, serving: ReadonlySet<string>): Promise<Release> {
-    await this.#look();
+    await this.#refresh();
     const groups = [...this.#targets].map(([arn, targets]) => ({
       arn,
       own: targets.filter(({ id }) => id === instance),
@@ -51,16 +51,16 @@ export class IngressTargets {
     }
     if (registered.some(({ others }) => !others)) return "needed";
     for (const { arn, own } of registered) await this.#aws.deregister(arn, own.filter(isRegistered));
-    // Looked at anew before the next one is let go of.
-    this.#lookedAt = Number.NEGATIVE_INFINITY;
+    // Force a new read before the next instance is deregistered.
+    this.#refreshedAt = Number.NEGATIVE_INFINITY;
     return "leaving";
   }
 
-  async #look(): Promise<void> {
+  async #refresh(): Promise<void> {
     const now = this.#now().getTime();
-    if (now - this.#lookedAt < this.#lookMs) return;
-    const looks = this.#arns.map(async (arn) => [arn, await this.#aws.targets(arn)] as const);
-    this.#targets = new Map(await Promise.all(looks));
-    this.#lookedAt = now;
+    if (now - this.#refreshedAt < this.#pollMs) return;
+    const reads = this.#arns.map(async (arn) => [arn, await this.#aws.targets(arn)] as const);
+    this.#targets = new Map(await Promise.all(reads));
+    this.#refreshedAt = now;
   }
 }
