@@ -1,6 +1,6 @@
 /**
- * The one picture of the AWS side that every analysis works on. It is filled by `cluster/aws/` from the live account,
- * or by `cluster/files/` from the output of `aws … describe-…`. Ids and names are AWS's own.
+ * The facts about AWS that every analysis uses. `cluster/aws/` fills them from the live account, and `cluster/files/` from
+ * the output of `aws … describe-…`. Ids and names are those that AWS uses.
  */
 
 export type Tags = Readonly<Record<string, string>>;
@@ -11,7 +11,7 @@ export interface AwsFacts {
   readonly subnets: readonly SubnetFacts[];
   readonly routeTables: readonly RouteTableFacts[];
   readonly peerings: readonly PeeringFacts[];
-  /** Not terminated ones only. */
+  /** Terminated instances are omitted. */
   readonly instances: readonly InstanceFacts[];
   readonly groups: readonly GroupFacts[];
   readonly targetGroups: readonly TargetGroupFacts[];
@@ -19,15 +19,15 @@ export interface AwsFacts {
   readonly securityGroups: readonly SecurityGroupFacts[];
   /** A live read has only the records of the names asked for, and of their CNAME targets. */
   readonly records: readonly RecordFacts[];
-  /** Of the ids asked for. Undefined: none was. */
+  /** The volumes with the requested ids. Undefined if none were requested. */
   readonly volumes?: readonly EbsVolumeFacts[];
-  /** Those of the above that were not read and are empty for that reason. Undefined: none. */
+  /** The parts that are empty because no file has them. */
   readonly unread?: readonly Exclude<keyof AwsFacts, "unread">[];
 }
 
 export interface VpcFacts {
   readonly id: string;
-  /** Account. Undefined: not told. */
+  /** The account id, if known. */
   readonly owner?: string;
   readonly name: string | null;
   readonly cidrs: readonly string[];
@@ -80,7 +80,7 @@ export interface InstanceFacts {
 }
 
 export interface GroupFacts {
-  /** Left out: nobody has told it. */
+  /** Absent if unknown. */
   readonly arn?: string;
   readonly name: string;
   readonly subnetIds: readonly string[];
@@ -93,7 +93,7 @@ export interface GroupFacts {
   }[];
   /** Names of suspended processes, e.g. `AZRebalance`. */
   readonly suspended: readonly string[];
-  /** It has instances in reserve, or will have. */
+  /** It has a warm pool, which may still be empty. */
   readonly warmPool?: boolean;
   /** It has a mixed instances policy. Not read from files. */
   readonly mixedPolicy?: boolean;
@@ -129,25 +129,25 @@ export interface LoadBalancerFacts {
   /** `active`, `provisioning`, … */
   readonly state: string;
   readonly targetGroupArns: readonly string[];
-  /** Open connections by CloudWatch's ActiveFlowCount, the highest of the last minutes; null: no data, so not known. */
+  /** Open connections: the maximum of CloudWatch's ActiveFlowCount over the last minutes. Null if there is no data. */
   readonly activeFlows: number | null;
 }
 
 export interface SecurityGroupFacts {
   readonly id: string;
   readonly name: string;
-  /** Left out: nobody has told it. */
+  /** Absent if unknown. */
   readonly region?: string;
   readonly vpcId: string;
-  /** Its rules that name a group. */
+  /** Its rules that refer to a security group. */
   readonly references: readonly {
     readonly groupId: string;
     readonly direction: "ingress" | "egress";
-    /** `-1`: all, and then without ports. */
+    /** `-1` means all protocols, and then `ports` is null. */
     readonly protocol: string;
     readonly ports: readonly [from: number, to: number] | null;
   }[];
-  /** Its ingress rules that name IPv4 ranges or lists of them, protocol and ports as above. */
+  /** Its ingress rules that allow an IPv4 CIDR or a prefix list. Protocol and ports are as in `references`. */
   readonly admits?: readonly {
     /** `10.0.0.0/8`, or the id of a prefix list. */
     readonly range: string;
@@ -156,17 +156,17 @@ export interface SecurityGroupFacts {
   }[];
 }
 
-/** A network interface: of an instance, or of whatever else has an address in a VPC. */
+/** A network interface of an instance or of any other resource with an address in a VPC. */
 export interface InterfaceFacts {
   readonly id: string;
   readonly vpcId: string;
   readonly securityGroupIds: readonly string[];
-  /** Whoever made it says here what it is for. */
+  /** Usually names the service or resource that created it. */
   readonly description: string;
   readonly instanceId: string | null;
 }
 
-/** What may be in a VPC besides subnets, route tables, security groups and interfaces, and keeps AWS from deleting it. */
+/** A resource that blocks the deletion of its VPC, other than a subnet, route table, security group or interface. */
 export interface TenantFacts {
   readonly kind:
     | "egress-only internet gateway"
@@ -177,21 +177,21 @@ export interface TenantFacts {
     | "VPN gateway";
   readonly id: string;
   readonly vpcId: string;
-  /** Of a NAT gateway. */
+  /** Set for a NAT gateway. */
   readonly subnetId: string | null;
-  /** For people, such as the service that an endpoint is for; or empty. */
+  /** A detail for messages, such as an endpoint's service. May be empty. */
   readonly text: string;
 }
 
-/** Something in EC2 with a tag `Name`. */
+/** An EC2 resource with a `Name` tag. */
 export interface NamedFacts {
   readonly id: string;
-  /** As EC2 has it: `launch-template`, `security-group-rule`. */
+  /** EC2's resource type: `launch-template`, `security-group-rule`. */
   readonly type: string;
   readonly name: string;
 }
 
-/** A volume of EBS. It belongs to a zone, not to a VPC. */
+/** An EBS volume. It belongs to a zone, not to a VPC. */
 export interface EbsVolumeFacts {
   readonly id: string;
   readonly zone: string;
@@ -202,7 +202,7 @@ export interface EbsVolumeFacts {
   readonly attachments: readonly {
     readonly instanceId: string;
     /** `attaching`, `attached`, `detaching`, `busy`. */ readonly state: string;
-    /** EC2 deletes it when the instance ends. */ readonly deletedWithInstance: boolean;
+    /** EC2 deletes it when the instance is terminated. */ readonly deletedWithInstance: boolean;
   }[];
 }
 
@@ -212,13 +212,13 @@ export interface RecordFacts {
   readonly name: string;
   readonly type: string;
   readonly ttlSeconds: number | null;
-  /** Of one among several that Route 53 chooses from, such as by weight. */
+  /** Identifies one of several records with a routing policy, such as weighted records. */
   readonly setIdentifier?: string;
   /** Without final dots. */
   readonly values: readonly string[];
 }
 
-/** What one resolver answered for one name, at one moment. */
+/** One resolver's answer for one name. */
 export interface DnsAnswer {
   readonly name: string;
   /** `host:port`. */

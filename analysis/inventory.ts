@@ -1,17 +1,16 @@
 /**
- * The one picture of a live cluster that every analysis works on. It is filled by `cluster/` from the API server,
- * or from the output of `kubectl get -o json`, so that program, policies and commands judge the same facts.
+ * The facts about a cluster that every analysis uses. `cluster/` fills them from the API server or from the output of
+ * `kubectl get -o json`, so the program, policies and commands judge the same facts.
+ * An optional field is undefined if it was not read, unless its comment says otherwise.
  */
 
 export interface Inventory {
   readonly cluster: ClusterFacts;
-  /** Undefined: not read. */
   readonly namespaces?: readonly NamespaceFacts[];
   readonly nodes: readonly NodeFacts[];
   readonly pods: readonly PodFacts[];
   readonly budgets: readonly BudgetFacts[];
   readonly workloads: readonly WorkloadFacts[];
-  /** Undefined, as with all that follow: not read. */
   readonly services?: readonly ServiceFacts[];
   readonly endpoints?: readonly EndpointFacts[];
   readonly webhooks?: readonly WebhookFacts[];
@@ -19,7 +18,7 @@ export interface Inventory {
   readonly volumes?: readonly VolumeFacts[];
   readonly attachments?: readonly AttachmentFacts[];
   readonly volumeLimits?: readonly VolumeLimitFacts[];
-  /** Of the parts that are always there, those that were not read and are empty for that reason. Undefined: none. */
+  /** The mandatory parts that are empty because no file has them. Undefined for a live read. */
   readonly unread?: readonly ("cluster" | "nodes" | "pods" | "budgets" | "workloads")[];
 }
 
@@ -28,7 +27,7 @@ export interface ClusterFacts {
   readonly uid: string;
   /** `gitVersion` of the API server that answered, e.g. `v1.34.4`. */
   readonly serverVersion: string;
-  /** Requests a second that each controller may make (`--kube-api-qps` of the controller-manager). Undefined: it is not to be seen. */
+  /** The requests per second that each controller may make (the controller-manager's `--kube-api-qps`), if visible. */
   readonly controllerQps?: number;
 }
 
@@ -45,11 +44,11 @@ export interface Taint {
 }
 
 export interface Toleration {
-  /** Empty: any key. */
+  /** Empty matches any key. */
   readonly key: string;
   readonly operator: "Exists" | "Equal";
   readonly value: string;
-  /** Empty: any effect. */
+  /** Empty matches any effect. */
   readonly effect: string;
 }
 
@@ -57,7 +56,7 @@ export interface NodeFacts {
   readonly name: string;
   readonly uid: string;
   readonly kubeletVersion: string;
-  /** Release of Talos Linux, such as `v1.9.5`. Undefined: it runs another system, or it was not read. */
+  /** The Talos Linux release, such as `v1.9.5`. Also undefined on other operating systems. */
   readonly talos?: string;
   readonly ready: boolean;
   readonly unschedulable: boolean;
@@ -66,13 +65,13 @@ export interface NodeFacts {
   readonly labels: Readonly<Record<string, string>>;
   readonly annotations: Readonly<Record<string, string>>;
   readonly taints: readonly Taint[];
-  /** `aws:///eu-central-1a/i-0123456789abcdef0`; null where no cloud has set it. Undefined: not read. */
+  /** `aws:///eu-central-1a/i-0123456789abcdef0`; null if no cloud provider has set it. */
   readonly providerId?: string | null;
-  /** Its own, inside and outside. Undefined: not read. */
+  /** Its internal and external addresses. */
   readonly addresses?: readonly string[];
-  /** What pods may ask for in sum. Undefined: not read. */
+  /** The total that its pods may request. */
   readonly allocatable?: Resources & { readonly pods: number };
-  /** Of extended resources, such as `nvidia.com/gpu`, how many it has. Undefined: none. */
+  /** The number of each extended resource, such as `nvidia.com/gpu`. Undefined if it has none. */
   readonly devices?: Readonly<Record<string, number>>;
 }
 
@@ -96,7 +95,7 @@ export interface PodFacts {
   readonly labels: Readonly<Record<string, string>>;
   readonly phase: "Pending" | "Running" | "Succeeded" | "Failed" | "Unknown";
   readonly ready: boolean;
-  /** From when it had a node until it was Ready, as far as its conditions tell. Undefined: it is not Ready, or that was not read. */
+  /** The time from scheduled to Ready, according to its conditions. Also undefined if it is not Ready. */
   readonly readyAfterSeconds?: number;
   /** Has a deletion timestamp. */
   readonly terminating: boolean;
@@ -108,35 +107,33 @@ export interface PodFacts {
   readonly emptyDirs: readonly string[];
   /** The longest lifetime among its projected service-account tokens. Undefined if it has none. */
   readonly tokenSeconds?: number;
-  /** Its own, of each family. Undefined: it has none yet, or that was not read. */
+  /** Its address in each IP family. Also undefined if it has none yet. */
   readonly addresses?: readonly string[];
-  /** Of its containers, e.g. `registry.k8s.io/kube-apiserver:v1.35.4`. Undefined: not read. */
+  /** Its container images, such as `registry.k8s.io/kube-apiserver:v1.35.4`. */
   readonly images?: readonly string[];
   readonly gracePeriodSeconds: number;
   readonly tolerations: readonly Toleration[];
-  /** Of two pods that want one place the higher one gets it. Undefined, as with what follows: not read, and taken for 0. */
+  /** The scheduling priority. Undefined counts as 0. */
   readonly priority?: number;
-  /** It never ends others to make room for itself (`preemptionPolicy: Never`). */
+  /** It has `preemptionPolicy: Never`. */
   readonly neverPreempts?: boolean;
-  /** Who has to agree before it is gone. Undefined: not read. */
   readonly finalizers?: readonly string[];
-  /** Sum over its containers, as the scheduler counts it. Undefined, as with all that follow: not read. */
+  /** The sum over its containers, as the scheduler counts it. */
   readonly requests?: Resources;
-  /** Extended resources that its containers ask for. Undefined: none. */
+  /** The extended resources that its containers request. Undefined if there are none. */
   readonly devices?: Readonly<Record<string, number>>;
   readonly nodeSelector?: Readonly<Record<string, string>>;
-  /** `requiredDuringSchedulingIgnoredDuringExecution` of its node affinity: one term must hold. Null: none. */
+  /** `requiredDuringSchedulingIgnoredDuringExecution` of its node affinity: one term must match. Null if it has none. */
   readonly requiredAffinity?: readonly NodeTerm[] | null;
   /** Names of its PersistentVolumeClaims, in its namespace. */
   readonly claims?: readonly string[];
-  /** Those of them that go with the pod: its substitute gets new ones (generic ephemeral volumes). */
+  /** The claims of its generic ephemeral volumes. They are deleted with the pod, and a replacement pod gets new ones. */
   readonly ownClaims?: readonly string[];
-  /** Pods that have to be near it, or must not be: only what is required. */
+  /** Only the required terms of its pod affinity and anti-affinity. */
   readonly affinity?: readonly PodTerm[];
   readonly antiAffinity?: readonly PodTerm[];
-  /** Only constraints that forbid (`DoNotSchedule`). */
+  /** Only the constraints with `DoNotSchedule`. */
   readonly spread?: readonly SpreadConstraint[];
-  /** Ports of the machine that it listens on. */
   readonly hostPorts?: readonly HostPort[];
 }
 
@@ -144,15 +141,15 @@ export interface HostPort {
   readonly port: number;
   /** `TCP`, `UDP`, `SCTP`. */
   readonly protocol: string;
-  /** `0.0.0.0`: all addresses of the machine. */
+  /** `0.0.0.0` means all addresses of the machine. */
   readonly ip: string;
 }
 
 export interface PodTerm {
-  /** Null: all. */
+  /** Null means all namespaces. */
   readonly namespaces: readonly string[] | null;
   readonly selector: LabelSelector | null;
-  /** A node's label: nodes with the same value are near each other. */
+  /** A node label. Nodes with the same value form one topology domain. */
   readonly topologyKey: string;
 }
 
@@ -161,16 +158,16 @@ export interface SpreadConstraint {
   readonly maxSkew: number;
   readonly minDomains: number;
   readonly selector: LabelSelector | null;
-  /** Nodes that its node affinity or selector rules out are no domains. */
+  /** Nodes that the pod's node affinity or selector excludes do not count. */
   readonly honoursAffinity: boolean;
-  /** Nor are nodes with a taint that it does not tolerate. */
+  /** Nodes with a taint that the pod does not tolerate do not count. */
   readonly honoursTaints: boolean;
 }
 
 /** All requirements of a term must hold on a node; an empty term matches none. */
 export interface NodeTerm {
   readonly expressions: readonly NodeRequirement[];
-  /** On the node's fields; only `metadata.name` exists. */
+  /** Requirements on the node's fields. Only `metadata.name` is supported. */
   readonly fields: readonly NodeRequirement[];
 }
 
@@ -187,35 +184,35 @@ export interface ServiceFacts {
   readonly selector: Readonly<Record<string, string>>;
   readonly externalTrafficPolicy: "Cluster" | "Local" | null;
   readonly healthCheckNodePort: number | null;
-  /** What it asks of its load balancer in AWS; left out: nothing. */
+  /** The health check that it requests from its AWS load balancer. Absent if it requests none. */
   readonly healthCheck?: { readonly intervalSeconds?: number; readonly unhealthyThreshold?: number };
   /** The labels of the nodes that a controller registers with its AWS load balancer; "" matches any value. Absent if it registers no nodes. */
   readonly targetNodeLabels?: Readonly<Record<string, string>>;
   readonly ports: readonly { readonly port: number; readonly nodePort: number | null }[];
 }
 
-/** Where connections to a Service go, as its EndpointSlices have it. */
+/** One endpoint in a Service's EndpointSlices. */
 export interface EndpointFacts {
   readonly namespace: string;
   readonly service: string;
-  /** Name of the pod; null: an address that somebody has written down. */
+  /** The pod's name; null for a manually managed address. */
   readonly pod: string | null;
-  /** New connections come to it. */
+  /** It receives new connections. */
   readonly ready: boolean;
 }
 
-/** Of an admission webhook what concerns pods. */
+/** The settings of an admission webhook that affect pods. */
 export interface WebhookFacts {
   readonly name: string;
   /** `failurePolicy: Fail`: without its answer the API server refuses the request. */
   readonly mustAnswer: boolean;
-  /** Null: it is outside the cluster. */
+  /** Null if the webhook runs outside the cluster. */
   readonly service: { readonly namespace: string; readonly name: string } | null;
-  /** Is asked about each eviction. */
+  /** It is called for each eviction. */
   readonly evictions: boolean;
-  /** Is asked about each new pod. */
+  /** It is called for each new pod. */
   readonly pods: boolean;
-  /** And only where expressions hold that are not worked out here (`matchConditions`). */
+  /** It has `matchConditions`, which the analyses do not evaluate. */
   readonly conditional: boolean;
   readonly namespaceSelector: LabelSelector;
   readonly objectSelector: LabelSelector;
@@ -224,7 +221,7 @@ export interface WebhookFacts {
 export interface ClaimFacts {
   readonly namespace: string;
   readonly name: string;
-  /** Pods of one node alone can use it at a time, as it is with most disks. */
+  /** Only one node can mount it at a time, as with most disks. */
   readonly oneNode?: boolean;
   /** The PersistentVolume's name; null while not bound. */
   readonly volume: string | null;
@@ -236,11 +233,11 @@ export interface VolumeFacts {
   readonly reclaimPolicy: string;
   /** CSI driver or in-tree plugin, e.g. `ebs.csi.aws.com`; null when neither is set. */
   readonly driver: string | null;
-  /** Where it can be mounted; null: anywhere. */
+  /** The nodes that can mount it; null if all can. */
   readonly nodeAffinity: readonly NodeTerm[] | null;
-  /** Without a UID it waits for the next claim of this name. */
+  /** Without a UID, the volume is reserved for the next claim of this name. */
   readonly claim: { readonly namespace: string; readonly name: string; readonly uid?: string } | null;
-  /** Folder on its machine, where it is one there; else null. Undefined, as with what follows: not read. */
+  /** Its directory on the machine; null if the volume is not a local directory. */
   readonly path?: string | null;
   readonly bytes?: number;
 }
@@ -253,7 +250,7 @@ export interface AttachmentFacts {
   readonly attached: boolean;
 }
 
-/** How many volumes of a CSI driver can be attached to a node; one without such a limit is left out. */
+/** How many volumes of a CSI driver can be attached to a node. Drivers without a limit are omitted. */
 export interface VolumeLimitFacts {
   readonly node: string;
   readonly driver: string;
@@ -280,9 +277,9 @@ export interface BudgetFacts {
   readonly minAvailable: number | string | null;
   readonly maxUnavailable: number | string | null;
   readonly unhealthyPodEvictionPolicy: "IfHealthyBudget" | "AlwaysAllow" | null;
-  /** Null while the disruption controller has not looked at this generation yet. */
+  /** Null while the disruption controller has not observed this generation yet. */
   readonly status: BudgetStatus | null;
-  /** Why that controller cannot work it out, in its own words. Null or undefined: it has not said so. */
+  /** The disruption controller's error if it cannot compute the status; otherwise null or undefined. */
   readonly failure?: string | null;
 }
 
@@ -293,18 +290,18 @@ export interface BudgetStatus {
   readonly disruptionsAllowed: number;
 }
 
-/** What owns pods for good: Deployment, StatefulSet, bare ReplicaSet or ReplicationController, DaemonSet, Job. */
+/** A controller of pods: Deployment, StatefulSet, bare ReplicaSet or ReplicationController, DaemonSet, Job. */
 export interface WorkloadFacts {
   readonly kind: string;
   readonly namespace: string;
   readonly name: string;
   readonly uid: string;
-  /** Desired pods; null where the kind has no such number (DaemonSet, Job). */
+  /** Desired pods; null if the kind has no such number (DaemonSet, Job). */
   readonly replicas: number | null;
   readonly readyReplicas: number;
   readonly podLabels: Readonly<Record<string, string>>;
-  /** Its template names this node, so that no scheduler is asked. */
+  /** The node that its pod template names, bypassing the scheduler. Undefined if it names none. */
   readonly nodeName?: string;
-  /** For a ReplicaSet: the Deployment above it. */
+  /** The Deployment that owns a ReplicaSet. */
   readonly controller: Owner | null;
 }

@@ -1,11 +1,9 @@
-/** What a condition looks at, and what it says. */
+/** The facts that conditions and checks judge. An optional field is undefined if it was not read. */
 import type { AwsFacts, DnsAnswer, InterfaceFacts, NamedFacts, TenantFacts } from "./aws.ts";
-import type { EngineStep } from "./engine/steps.ts";
-import type { KubeadmFacts } from "./etcd/upgrade.ts";
+import type { EngineStep } from "./engine/step.ts";
+import type { KubeadmFacts, Member, SnapshotFacts } from "./etcd/facts.ts";
 import type { Inventory } from "./inventory.ts";
-import type { Member } from "./etcd/quorum.ts";
 import type { LoadFacts, MachineConfigFacts, TalosFacts, TokenFacts } from "./server/facts.ts";
-import type { SnapshotFacts } from "./etcd/snapshot.ts";
 import type { RangeSettings } from "./vpc/settings.ts";
 
 export interface EtcdMemberFacts {
@@ -13,68 +11,68 @@ export interface EtcdMemberFacts {
   readonly clusterId: string;
   readonly isLearner: boolean;
   readonly errors: readonly string[];
-  /** Undefined, as with all that follow: not read. */
   readonly version?: string;
   /** In hexadecimal. */
   readonly memberId?: string;
-  /** Of the last entry that it knows to be committed. */
+  /** The index of the last entry that the member knows to be committed. */
   readonly raftIndex?: number;
 }
 
 export interface Artefact {
   readonly text: string;
-  /** Of YAML documents: what they parse to, or why they don't. */
+  /** The parsed value or the parse error, if the file is YAML. */
   readonly yaml?:
     { readonly ok: true; readonly value: unknown } | { readonly ok: false; readonly why: string };
 }
 
 export interface World {
   readonly inventory: Inventory;
-  /** Artefacts by name; null where there is no such file. Undefined: not looked at. */
+  /** Artefacts by name; null if the file does not exist. */
   readonly artefacts?: Readonly<Record<string, Artefact | null>>;
-  /** One entry an endpoint that answered. Undefined: not looked at. */
+  /** One entry for each endpoint that answered. */
   readonly etcd?: readonly EtcdMemberFacts[];
-  /** Undefined: not read. */
+  /** Also undefined if the ConfigMap is missing or may not be read, so a condition that needs it is judged without it. */
   readonly kubeadm?: KubeadmFacts | undefined;
-  /** Undefined: not looked at. */
   readonly aws?: AwsFacts;
-  /** Of the same VPCs: thousands, and few ask. Undefined: not looked at. */
+  /**
+   * The network interfaces in the VPCs of `aws`. They are separate because there can be thousands and few conditions use
+   * them.
+   */
   readonly interfaces?: readonly InterfaceFacts[];
-  /** Of the same VPCs. Undefined: not looked at. */
+  /** The gateways, endpoints and ACLs in the VPCs of `aws`. */
   readonly tenants?: readonly TenantFacts[];
-  /** Those with the part of a name that was asked for. Undefined: not looked at. */
+  /** The EC2 resources whose `Name` tag contains the requested text. */
   readonly named?: readonly NamedFacts[];
-  /** Undefined, as with all that follow: not looked at. */
   readonly dns?: readonly DnsAnswer[];
-  /** Kubernetes objects as the API gives them, custom resources too. */
+  /** Raw Kubernetes objects, including custom resources. */
   readonly objects?: readonly unknown[];
-  /** Of some kinds only: what is found in them is true, and what is not found proves nothing. */
+  /** `objects` has only some kinds, so the absence of an object proves nothing. */
   readonly objectsInPart?: boolean;
-  /** As etcd lists them; healthy by what each endpoint says of itself. */
+  /** etcd's member list, with the health that each endpoint reports. */
   readonly members?: readonly Member[];
   readonly apiServers?: readonly ApiServerFacts[];
-  /** Version of the kubectl that the files are from. */
+  /** The version of the kubectl that wrote the files. */
   readonly kubectl?: string;
-  /** Null: there is none. */
+  /** Null if there is no snapshot. */
   readonly snapshot?: SnapshotFacts | null;
-  /** ISO 8601: analysis has no clock. */
+  /** The time in ISO 8601. Analyses have no clock. */
   readonly now?: string;
-  /** Of the stack's config. */
+  /** The CIDRs in the stack's config. */
   readonly ranges?: RangeSettings;
-  /** URL by which the API was asked. */
+  /** The URL that was used to reach the API server. */
   readonly server?: string;
   readonly talos?: TalosFacts;
-  /** Config that a machine to come is to get. */
+  /** The config for the new machine. */
   readonly candidate?: MachineConfigFacts;
   readonly load?: LoadFacts;
-  /** `address:port` to whether somebody takes connections there. */
+  /** Whether each `address:port` accepts connections. */
   readonly listening?: Readonly<Record<string, boolean>>;
-  /** Of all running pods that have one. */
+  /** The service-account tokens of all running pods. */
   readonly tokens?: readonly TokenFacts[];
   readonly callers?: readonly ApiCaller[];
-  /** What a preview is about to do. */
+  /** The resources that a preview plans. */
   readonly resources?: readonly PlannedResource[];
-  /** The same, with what each was before. */
+  /** The preview's steps, with each resource's old and new state. */
   readonly steps?: readonly EngineStep[];
 }
 
@@ -90,11 +88,11 @@ export interface ApiCaller {
 }
 
 export interface ApiServerFacts {
-  /** Of its node, or its address. */
+  /** The name of its node, or its address. */
   readonly name: string;
-  /** Names and addresses in the certificate that it serves. Undefined: not read. */
+  /** Names and addresses in the certificate that it serves. */
   readonly certificateNames?: readonly string[];
-  /** `--service-account-issuer`, the signing one first. Undefined: not read. */
+  /** `--service-account-issuer`, with the signing issuer first. */
   readonly issuers?: readonly string[];
 }
 
@@ -109,13 +107,13 @@ export interface PlannedResource {
   readonly op: string;
   /** New inputs; for a `delete` the old ones. */
   readonly inputs: Readonly<Record<string, unknown>>;
-  /** Its inputs as the state has them; left out: it is new, or nobody has told. */
+  /** Its inputs in the state. Absent if the resource is new or the state is unknown. */
   readonly was?: Readonly<Record<string, unknown>>;
   /** URNs. */
   readonly dependencies: readonly string[];
 }
 
-/** For commands that judge what is outside the cluster: no condition on nodes or pods may be asked of it. */
+/** For commands that judge only facts outside the cluster. Do not use it with a condition on nodes or pods. */
 export const NO_INVENTORY: Inventory = {
   cluster: { uid: "", serverVersion: "" },
   nodes: [],
@@ -124,7 +122,7 @@ export const NO_INVENTORY: Inventory = {
   workloads: [],
 };
 
-/** Parts of the world that are read only where something asks for them. */
+/** The parts that a condition can declare as needed. `cluster/world.ts` reads only the needed parts. */
 export type Need =
   | "apiServers"
   | "artefacts"
@@ -134,6 +132,7 @@ export type Need =
   | "dns"
   | "etcd"
   | "interfaces"
+  | "kubeadm"
   | "listening"
   | "load"
   | "members"
@@ -143,3 +142,10 @@ export type Need =
   | "talos"
   | "tenants"
   | "tokens";
+
+/** The one need that may be undefined after it was read. */
+export const OPTIONAL_NEED = "kubeadm";
+
+/** A world in which these parts were read. */
+export type WorldWith<Parts extends keyof World> = World &
+  Required<Pick<World, Exclude<Parts, typeof OPTIONAL_NEED>>>;

@@ -1,21 +1,21 @@
 /**
- * `make check-artefacts`: are the artefacts of a run there, right, and those that the evidence speaks of? Works on the
- * folder alone, long after the cluster is gone: the evidence says what nodes there were, what each artefact had to fit,
- * and which bytes were written.
+ * `make check-artefacts` verifies that a run's artefacts exist, are valid, and match the evidence. It needs only the folder,
+ * not the cluster: the evidence records the nodes, the requirements for each artefact, and the hash of each file.
  */
 import { parseArgs } from "node:util";
 import { z } from "zod";
+import { ARTEFACT } from "../analysis/artefacts/artefacts.ts";
 import { checkArtefact, ARTEFACT_NAMES, Expectation } from "../analysis/conditions/artefact.ts";
 import { describe, type Finding } from "../analysis/finding.ts";
 import { latestEvidence } from "./runtime/evidence.ts";
 import { sha256 } from "./runtime/files.ts";
-import { readArtefacts } from "./gates/judge.ts";
+import { readArtefacts } from "../cluster/artefacts.ts";
 
 const HELP = `Checks the artefacts of a run of plan upgrade.
 
   node commands/check-artefacts.ts [--out out]
 
-Exit status 0: all are there, right, and unchanged since they were written. 1: not; each problem is told.
+Exit status 0: all artefacts exist, are valid, and are unchanged. 1: there are problems, and each one is listed.
 `;
 
 const Evidence = z.object({
@@ -41,11 +41,9 @@ export async function checkFolder(out: string): Promise<Finding[]> {
   );
   if (inventory === undefined) {
     return ARTEFACT_NAMES.map((name) =>
-      problem(
-        name,
-        `there is no evidence of a run in '${out}'`,
-        "run the plan, or name its folder with --out",
-      ),
+      ARTEFACT(name, `there is no evidence of a run in '${out}'`, {
+        repair: "run the plan, or name its folder with --out",
+      }),
     );
   }
   const nodes = Nodes.parse(inventory.seen.nodes);
@@ -63,11 +61,9 @@ export async function checkFolder(out: string): Promise<Finding[]> {
     const expectation = expectations.find((one) => one.name === name);
     if (expectation === undefined)
       return [
-        problem(
-          name,
-          "no check demanded it: the stage that writes it was not applied",
-          "go on with the plan",
-        ),
+        ARTEFACT(name, "no check required it, because the stage that writes it was not applied", {
+          repair: "continue the plan",
+        }),
       ];
     const written = evidence.find((one) => name in one.artefacts)?.artefacts[name];
     const text = found[name]?.text;
@@ -76,20 +72,15 @@ export async function checkFolder(out: string): Promise<Finding[]> {
       ...checkArtefact(found[name] ?? null, expectation, live),
       ...(changed
         ? [
-            problem(
+            ARTEFACT(
               name,
               `is not what the run wrote (sha256 ${sha256(text)}, evidence says ${written ?? "nothing"})`,
-              "restore it, or run its stage again",
+              { repair: "restore it, or run its stage again" },
             ),
           ]
         : []),
     ];
   });
-}
-
-function problem(name: string, message: string, repair: string): Finding {
-  const rule = "each artefact is the one that its stage wrote, and its check passed";
-  return { code: "ARTEFACT", severity: "refuse", subject: name, message, rule, repair };
 }
 
 async function main(): Promise<number> {

@@ -1,51 +1,30 @@
-/** The cluster's etcd as a preview sees it: judged there already, and what commands that cannot be undone are bound to. */
-import { warn, type Finding } from "../analysis/finding.ts";
+/** A preview judges etcd, and binds irreversible commands to the members that it saw. */
 import type { CommandDocument } from "../analysis/documents/command.ts";
-import { EtcdAccess, EtcdTool } from "../cluster/etcd/tool.ts";
-import type { Member } from "../analysis/etcd/quorum.ts";
-import type { Reads } from "./plan.ts";
+import { defineRule, type Finding } from "../analysis/finding.ts";
+import { errorText } from "../analysis/support/text.ts";
+import type { World } from "../analysis/world.ts";
 
-export interface SeenEtcd {
-  /** Undefined: no member was seen. */
-  readonly status?: Awaited<ReturnType<EtcdTool["status"]>>;
-  /** Undefined: not asked for, or not known. */
-  readonly members?: readonly Member[];
-  readonly warnings: readonly Finding[];
-}
+const ETCD_UNSEEN = defineRule({
+  code: "ETCD-UNSEEN",
+  severity: "warn",
+  rule: "a preview must reach etcd to judge it and to bind irreversible commands to its members",
+  repair: "put `etcdctl` on PATH, and run the preview on a machine that can reach the configured endpoints",
+});
 
-/** @param withMembers  also the list, which only some conditions look at */
-export async function seeEtcd({ etcd: access }: Reads, withMembers = false): Promise<SeenEtcd> {
-  if (access === undefined) return { warnings: [] };
-  const tool = new EtcdTool(EtcdAccess.parse(access), { signal: new AbortController().signal });
-  try {
-    const status = await tool.status();
-    return { status, ...(withMembers ? { members: await tool.members(status) } : {}), warnings: [] };
-  } catch (error) {
-    return {
-      warnings: [
-        warn(
-          "ETCD-UNSEEN",
-          "etcd",
-          `its members are not known to this preview: ${(error as Error).message.split("\n")[0] ?? ""}`,
-          "a preview that sees etcd judges it, and binds what cannot be undone to its members",
-          "put `etcdctl` on PATH, and preview where the endpoints of the config can be reached",
-        ),
-      ],
-    };
-  }
-}
+export const etcdUnseen = (error: unknown): Finding =>
+  ETCD_UNSEEN("etcd", `this preview could not read its members: ${errorText(error).split("\n")[0] ?? ""}`);
 
-/** Also those that do not answer now: one that comes back is no stranger. */
-export function identityOf({
-  status,
+/** Includes listed members that do not answer, so that one that comes back still counts as reviewed. */
+export function etcdIdentity({
+  etcd = [],
   members = [],
-}: Pick<SeenEtcd, "status" | "members">): CommandDocument["bound"]["etcd"] {
-  const [first] = status ?? [];
-  if (status === undefined || first === undefined) return undefined;
-  // Members of several clusters: the gate refuses, and each of the others is one that was not reviewed.
-  const answering = status.filter(({ clusterId }) => clusterId === first.clusterId);
+}: Pick<World, "etcd" | "members">): CommandDocument["bound"]["etcd"] {
+  const [first] = etcd;
+  if (first === undefined) return undefined;
+  // If several clusters answer, the gate refuses. Only the first cluster's members count as reviewed.
+  const answering = etcd.filter(({ clusterId }) => clusterId === first.clusterId);
   const ids = new Set([
-    ...answering.map(({ memberId }) => memberId),
+    ...answering.flatMap(({ memberId }) => memberId ?? []),
     ...members.flatMap(({ id }) => id ?? []),
   ]);
   return { clusterId: first.clusterId, members: [...ids].sort() };

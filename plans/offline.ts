@@ -1,41 +1,41 @@
 /**
- * What a preview would tell of entering a stage, of a cluster that is known from files: `node plans/offline.ts` reads config and world
- * as JSON from its standard input and writes what is told. A process of its own, since commands know no plan.
+ * Previews a stage for a cluster that is known only from files. `node plans/offline.ts` reads the config and the world as
+ * JSON from standard input and writes the answer as JSON. It is a separate process because commands do not load plans.
  */
 import { text } from "node:stream/consumers";
-import { guarded } from "../analysis/conditions/unread.ts";
-import type { World } from "../analysis/world.ts";
-import { blocks, type Finding } from "../analysis/finding.ts";
-import { attempt } from "../analysis/gaps.ts";
+import { attempt, guarded } from "../analysis/unread.ts";
+import { NO_INVENTORY, type World } from "../analysis/world.ts";
+import { blocks, UNDECIDED, type Finding } from "../analysis/finding.ts";
 import { nearest } from "../analysis/support/suggest.ts";
 import type { StackConfig } from "../config/stack.ts";
 import { factsOf } from "./facts.ts";
 import { planOf } from "./registry.ts";
 import { tell } from "./tell.ts";
+import { STAGE_UNKNOWN } from "./transition.ts";
 import { ownProblems } from "./upgrade/settings.ts";
-import { possibleStages } from "./upgrade/stages.ts";
+import { possibleStages } from "./upgrade/order.ts";
 
 export interface OfflineQuestion {
   readonly config: StackConfig;
-  /** Its AWS side only as far as it is the cluster's. Null: only the settings are asked about. */
+  /** Its AWS facts cover only this cluster's resources. Null to judge only the settings. */
   readonly world: World | null;
 }
 
 export interface OfflineAnswer {
-  /** As the preview prints it. */
+  /** The lines that a preview prints. */
   readonly lines: readonly string[];
   readonly findings: readonly Finding[];
-  /** What the gate will read, and the files do not have. */
+  /** The gate's requirements whose input is not in the files. */
   readonly undecided: readonly Finding[];
 }
 
-/** Files that the machine of the program has to have: a reviewer's need not. */
-const ITS_OWN_FILES: ReadonlySet<string> = new Set(["ETCD-FILE", "SERVER-FILE", "USER-DATA-FILE"]);
+/** These findings report files that only the machine that runs the program needs. A reviewer need not have them. */
+const LOCAL_FILE_CODES: ReadonlySet<string> = new Set(["ETCD-FILE", "SERVER-FILE", "USER-DATA-FILE"]);
 
 export async function askOffline({ config, world }: OfflineQuestion): Promise<OfflineAnswer> {
   const seen = world ?? NO_WORLD;
   const definition = await planOf(config);
-  const findings = definition.findings.filter(({ code }) => !ITS_OWN_FILES.has(code));
+  const findings = definition.findings.filter(({ code }) => !LOCAL_FILE_CODES.has(code));
   const only = (more: readonly Finding[], undecided: readonly Finding[] = []): OfflineAnswer => ({
     lines: [],
     findings: [...findings, ...more],
@@ -45,62 +45,48 @@ export async function askOffline({ config, world }: OfflineQuestion): Promise<Of
   // Plan `vpc` is the same for every cluster.
   const facts = attempt(() => factsOf(guarded(seen).inventory));
   if (!facts.decided && config.plan === "upgrade") {
-    const names = possibleStages(config.upgrade, config.stage);
-    const unknown = names.includes(config.stage) ? [] : [noStage(config.stage, names)];
+    const names = possibleStages(config.stage);
+    const unknown = names.includes(config.stage) ? [] : [unknownStage(config.stage, names)];
     const wrong = [...unknown, ...ownProblems(config.upgrade)];
     if (wrong.length > 0) return only(wrong);
     return only([], world === null ? [] : [unknownCluster(facts.missing)]);
   }
   const made = definition.make(factsOf(seen.inventory));
   if (!made.ok) return only(made.problems);
-  const { stages } = made.plan;
-  const target = stages.findIndex(({ name }) => name === config.stage);
-  if (target === -1)
-    return only([
-      noStage(
-        config.stage,
-        stages.map(({ name }) => name),
-      ),
-    ]);
+  const names = made.plan.stages.map(({ name }) => name);
+  const target = names.indexOf(config.stage);
+  if (target === -1) return only([unknownStage(config.stage, names)]);
   if (world === null) return only([]);
-  const told = tell(made.plan, { kind: "forward", resumes: false, target, undo: [] }, world);
+  const report = tell(made.plan, { kind: "forward", resumes: false, target, undo: [] }, world);
   return {
-    lines: told.lines,
-    findings: [...findings, ...told.refusals, ...told.warnings],
-    undecided: told.undecided,
+    lines: report.lines,
+    findings: [...findings, ...report.refusals, ...report.warnings],
+    undecided: report.undecided,
   };
 }
 
 const NO_WORLD: World = {
-  inventory: {
-    cluster: { uid: "", serverVersion: "" },
-    nodes: [],
-    pods: [],
-    budgets: [],
-    workloads: [],
-    unread: ["cluster", "nodes", "pods", "budgets", "workloads"],
-  },
+  inventory: { ...NO_INVENTORY, unread: ["cluster", "nodes", "pods", "budgets", "workloads"] },
 };
 
-const unknownCluster = (missing: readonly string[]): Finding => ({
-  code: "NOT-DECIDED",
-  severity: "hold",
-  subject: "cluster-migration:stage",
-  message: "the stages depend on the cluster, of which not enough was read",
-  rule: "plan upgrade is made for the nodes and versions that there are",
-  repair: `the cluster's nodes and versions, on which the stages depend: ${missing.join("; ")}`,
-});
+const unknownCluster = (missing: readonly string[]): Finding =>
+  UNDECIDED(
+    "cluster-migration:stage",
+    "the stages of plan upgrade depend on the cluster's nodes and versions, which were not read",
+    {
+      repair: `the stages depend on the cluster, so provide ${missing.join("; ")}`,
+    },
+  );
 
-const noStage = (stage: string, names: readonly string[]): Finding => {
+const unknownStage = (stage: string, names: readonly string[]): Finding => {
   const suggestion = nearest(stage, names);
-  return {
-    code: "STAGE-UNKNOWN",
-    severity: "refuse",
-    subject: "cluster-migration:stage",
-    message: `there is no stage '${stage}' in this plan`,
-    rule: `the stages are, in order: ${names.join(", ")}`,
-    repair: suggestion === null ? "name one of them" : `did you mean '${suggestion}'?`,
-  };
+  return STAGE_UNKNOWN(
+    "cluster-migration:stage",
+    `there is no stage '${stage}' in this plan. The stages, in order: ${names.join(", ")}`,
+    {
+      repair: suggestion === null ? undefined : `did you mean '${suggestion}'?`,
+    },
+  );
 };
 
 if (import.meta.main) {

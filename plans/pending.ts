@@ -1,46 +1,46 @@
-/** Creates that an earlier `up` left open: a program cannot see them in its own outputs, so the engine is asked. */
-import { refuse, type Finding } from "../analysis/finding.ts";
+/** The stack's state. Pulumi does not pass it to a program, so it is read with `pulumi stack export`. */
+import { defineRule, type Finding } from "../analysis/finding.ts";
 import { openCreateFindings } from "../analysis/recovery/pending.ts";
-import { nameOf, readState, type StackState } from "../analysis/recovery/state.ts";
-import { PulumiError, type StackEngine } from "../cluster/pulumi.ts";
+import { readState } from "../analysis/recovery/state.ts";
+import { nameInUrn } from "../analysis/support/urn.ts";
 import { ProcessError } from "../cluster/process.ts";
-import type { Standing } from "./plan.ts";
+import { PulumiError, type StackEngine } from "../cluster/pulumi.ts";
+import type { Declaration } from "./plan.ts";
 
-type StateReader = Pick<StackEngine, "exported">;
+const CREATES_UNKNOWN = defineRule({
+  code: "CREATES-UNKNOWN",
+  severity: "refuse",
+  rule: "the program needs the stack's state to find pending creates and to keep the settings of adopted resources",
+  repair: "put `pulumi` on PATH and check that `pulumi stack export` works",
+});
 
-/** @param stack  short, as people name it */
-export async function pendingFindings(engine: StateReader, stack: string): Promise<Finding[]> {
-  const command = `make recover STACK=${stack}`;
-  const state = await stateOf(engine);
-  if (typeof state === "string") {
-    const message = `whether an earlier \`up\` was cut short is not known: ${state}`;
-    const repair = `put \`pulumi\` on PATH and check that \`pulumi stack export\` works; if an update was cut short, run \`${command}\` before \`up\``;
-    const rule =
-      "the program needs the stack's state to find open creates and to keep the settings of adopted resources";
-    return [refuse("CREATES-UNKNOWN", `stack ${stack}`, message, rule, repair)];
-  }
-  return openCreateFindings(state, stack);
+export interface StateSummary {
+  /** Reports creates that an interrupted `up` left pending, or that the state is unreadable. */
+  readonly findings: readonly Finding[];
+  /** The Pulumi names of all resources. */
+  readonly names: ReadonlySet<string>;
+  readonly recorded: Declaration["recorded"];
 }
 
-/** Pulumi names of all that the stack has; null: not known. */
-export async function namesInState(engine: StateReader): Promise<ReadonlySet<string> | null> {
-  const state = await stateOf(engine);
-  return typeof state === "string" ? null : new Set(state.resources.map(({ urn }) => nameOf(urn)));
-}
+export const STATE_NOT_READ: StateSummary = { findings: [], names: new Set(), recorded: undefined };
 
-export async function recordedOutputs(engine: StateReader): Promise<Standing["recorded"]> {
-  const state = await stateOf(engine);
-  if (typeof state === "string") return undefined;
-  const resources = state.resources.filter(({ type }) => type.startsWith("aws:"));
-  return new Map(resources.map(({ urn, outputs = {} }) => [nameOf(urn), outputs]));
-}
-
-/** Or why it could not be had. */
-async function stateOf(engine: StateReader): Promise<StackState | string> {
+/** @param stack  the stack's short name, for messages */
+export async function readStackState(
+  engine: Pick<StackEngine, "exported">,
+  stack: string,
+): Promise<StateSummary> {
   try {
-    return readState(await engine.exported());
+    const state = readState(await engine.exported());
+    const inAws = state.resources.filter(({ type }) => type.startsWith("aws:"));
+    return {
+      findings: openCreateFindings(state, stack),
+      names: new Set(state.resources.map(({ urn }) => nameInUrn(urn))),
+      recorded: new Map(inAws.map(({ urn, outputs = {} }) => [nameInUrn(urn), outputs])),
+    };
   } catch (error) {
     if (!(error instanceof ProcessError || error instanceof PulumiError)) throw error;
-    return error.message.split("\n")[0] ?? "";
+    const message = `cannot determine whether an earlier \`up\` was interrupted: ${error.message.split("\n")[0] ?? ""}`;
+    const repair = `${CREATES_UNKNOWN.repair}; if an update was interrupted, run \`make recover STACK=${stack}\` before \`up\``;
+    return { ...STATE_NOT_READ, findings: [CREATES_UNKNOWN(`stack ${stack}`, message, { repair })] };
   }
 }

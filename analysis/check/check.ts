@@ -1,47 +1,46 @@
-/** What a check is: a judgement on one kind of question, and what it has to know for that. */
+/** One check of `migrate check`: the actions that it judges, and the parts of the world that it needs. */
+import type { StageDeletes } from "../engine/step.ts";
 import type { Finding } from "../finding.ts";
-import type { World } from "../world.ts";
-import { ALL_OBJECTS, missingParts, type Part } from "./parts.ts";
-import type { Action, Asking, Question } from "./question.ts";
+import { missingParts, sourceOf, type Part } from "../parts.ts";
+import type { World, WorldWith } from "../world.ts";
+import type { Action, Question, QuestionFor } from "./question.ts";
 
-/** What is missing was not read, for people: never the same as "nothing found". Some may have been found all the same. */
-export interface Half {
+export interface Outcome {
   readonly findings: readonly Finding[];
+  /** The inputs that were not read. If there are any, the findings are valid but may be incomplete. */
   readonly missing: readonly string[];
 }
-
-export type Outcome = readonly Finding[] | Half;
 
 export interface Check {
   /** Stable, kebab-case. */
   readonly name: string;
   readonly actions: readonly Action[];
-  /** Without one of these it is not decided. */
-  readonly needs: readonly Part[];
-  readonly judge: (world: World, question: Question) => Outcome;
+  /** Takes only questions about one of `actions`. */
+  readonly judge: (world: World, question: Question, stageDeletes: StageDeletes) => Outcome;
 }
 
-/** @param judge is called only where all of `needs` was read */
-export function check<A extends Action>(
+/** @param judge  is called only if all of `needs` were read */
+export function check<A extends Action, Needs extends Part = never>(
   name: string,
   actions: readonly A[],
-  needs: readonly Part[],
-  judge: (world: World, question: Asking<A>) => Outcome,
+  needs: readonly Needs[],
+  judge: (
+    world: WorldWith<NoInfer<Needs> & keyof World>,
+    question: QuestionFor<A>,
+    stageDeletes: StageDeletes,
+  ) => Outcome | readonly Finding[],
 ): Check {
-  const isMine = (question: Question): question is Asking<A> =>
-    (actions as readonly Action[]).includes(question.action);
   return {
     name,
     actions,
-    needs,
-    judge: (world, question) => {
-      if (!isMine(question)) return [];
+    judge: (world, question, stageDeletes) => {
       const missing = missingParts(world, needs);
       if (missing.length > 0) return { findings: [], missing };
-      const outcome = judge(world, question);
-      if (world.objectsInPart !== true || !needs.includes("objects")) return outcome;
-      const half = "missing" in outcome ? outcome : { findings: outcome, missing: [] };
-      return { ...half, missing: [...half.missing, ALL_OBJECTS] };
+      const result = judge(world as Parameters<typeof judge>[0], question as QuestionFor<A>, stageDeletes);
+      const outcome = "missing" in result ? result : { findings: result, missing: [] };
+      // An object of a kind that is in no file could cause a further finding.
+      const partial = world.objectsInPart === true && needs.some((part) => part === "objects");
+      return partial ? { ...outcome, missing: [...outcome.missing, sourceOf("objects")] } : outcome;
     },
   };
 }

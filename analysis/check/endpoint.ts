@@ -1,70 +1,58 @@
-/** What has to fit before clients find the API server under another address: its certificates, and the issuer of its tokens. */
+/** Checks the API servers' certificates and token issuers before clients switch to a new endpoint. */
 import { issuerFindings } from "../server/issuer-findings.ts";
-import { refuse, warn, type Finding } from "../finding.ts";
+import { CERT_NAME } from "../conditions/server/machines.ts";
+import { defineRule, type Finding } from "../finding.ts";
 import type { ApiServerFacts } from "../world.ts";
 import { hostOf, sameHost } from "../support/hosts.ts";
 import { check, type Check } from "./check.ts";
-import { missingParts } from "./parts.ts";
-import type { Asking } from "./question.ts";
+import { missingParts } from "../parts.ts";
+import type { QuestionFor } from "./question.ts";
 
-/** A server is asked under the new name as soon as one client has it, and under the old one until the last has left it. */
-function certificates(
+const ENDPOINT_URL = defineRule({
+  code: "ENDPOINT-URL",
+  severity: "refuse",
+  rule: "an endpoint is a URL, such as https://api.k8s.example:6443",
+  repair: "start it with https://",
+});
+
+const ADD_NAME =
+  "add the name to certSANs (kubeadm: ClusterConfiguration; Talos: cluster.apiServer.certSANs), regenerate the certificate on each control-plane node, and verify the served certificate";
+
+const CERT_OLD_NAME = defineRule({
+  code: "CERT-OLD-NAME",
+  severity: "warn",
+  rule: "the old name must stay in the API server's certificate until no client uses it",
+  repair: ADD_NAME,
+});
+
+/** Clients use both names while they switch. */
+function certificateFindings(
   servers: readonly ApiServerFacts[],
-  { from, to }: Asking<"replace-endpoint">,
+  { from, to }: QuestionFor<"replace-endpoint">,
 ): Finding[] {
-  const [before, after] = [hostOf(from), hostOf(to)];
-  const wrong = [from, to].filter((text) => hostOf(text) === null);
-  if (before === null || after === null) {
-    return wrong.map((text) =>
-      refuse(
-        "ENDPOINT-URL",
-        text,
-        "is no URL of an API server",
-        "an endpoint is a URL, such as https://api.k8s.example:6443",
-        "write it with https:// before it",
-      ),
-    );
-  }
-  return servers.flatMap(({ name, certificateNames = [] }) => {
+  const [oldHost, newHost] = [hostOf(from), hostOf(to)];
+  if (oldHost === null || newHost === null)
+    return [from, to]
+      .filter((url) => hostOf(url) === null)
+      .map((url) => ENDPOINT_URL(url, "is not the URL of an API server"));
+  return servers.flatMap(({ name, certificateNames }) => {
+    if (certificateNames === undefined) return [];
     const has = (host: string): boolean => certificateNames.some((one) => sameHost(one, host));
     const subject = `API server ${name}`;
-    const repair =
-      "add it to certSANs (kubeadm: ClusterConfiguration; Talos: cluster.apiServer.certSANs), make the certificate anew on each control-plane node, and see what is served";
+    const lacksNew = `its certificate is for ${certificateNames.join(", ") || "no name"}, not for ${newHost}`;
+    const lacksOld = `its certificate is not for ${oldHost}, which clients still use`;
     return [
-      ...(has(after)
-        ? []
-        : [
-            refuse(
-              "CERT-NAME",
-              subject,
-              `its certificate is for ${certificateNames.join(", ") || "no name"}, not for ${after}`,
-              "a client refuses a server whose certificate has not the name that it was called by (kubeadm#1447)",
-              repair,
-            ),
-          ]),
-      ...(has(before)
-        ? []
-        : [
-            warn(
-              "CERT-OLD-NAME",
-              subject,
-              `its certificate is not for ${before}, by which clients still call it`,
-              "the old name stays in the certificate until no client uses it",
-              repair,
-            ),
-          ]),
+      ...(has(newHost) ? [] : [CERT_NAME(subject, lacksNew, { repair: ADD_NAME })]),
+      ...(has(oldHost) ? [] : [CERT_OLD_NAME(subject, lacksOld)]),
     ];
   });
 }
 
 export const ENDPOINT_CHECKS: readonly Check[] = [
-  // One without the name is enough to refuse, whatever the others have.
+  // One certificate without the name is enough to refuse, even if the others were not read.
   check("certificates", ["replace-endpoint"], [], (world, question) => ({
-    findings: certificates(
-      (world.apiServers ?? []).filter(({ certificateNames }) => certificateNames !== undefined),
-      question,
-    ),
-    missing: missingParts(world, ["certificates"]),
+    findings: certificateFindings(world.apiServers ?? [], question),
+    missing: missingParts(world, ["certificateNames"]),
   })),
   check("issuers", ["replace-endpoint"], ["cluster", "issuers"], ({ inventory, apiServers = [] }, question) =>
     issuerFindings({

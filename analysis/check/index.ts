@@ -1,5 +1,6 @@
-/** Asks every check that has something to say on a step, before the step. */
+/** Runs every check that applies to a planned action. */
 import type { World } from "../world.ts";
+import type { StageDeletes } from "../engine/step.ts";
 import type { Finding } from "../finding.ts";
 import type { Check } from "./check.ts";
 import { DRAIN_CHECKS } from "./drain.ts";
@@ -16,7 +17,7 @@ export { Question, type Action } from "./question.ts";
 
 export interface Answer {
   readonly findings: readonly Finding[];
-  /** Checks that could not judge, or not everything, and what they would have to know. Unknown is never "passed". */
+  /** The checks that lacked some input, and that input. They never count as passed. */
   readonly undecided: readonly { readonly check: string; readonly missing: readonly string[] }[];
 }
 
@@ -31,18 +32,14 @@ export const CHECKS: readonly Check[] = [
   ...RESOURCE_CHECKS,
 ];
 
-export function answer(world: World, question: Question): Answer {
-  const findings: Finding[] = [];
-  const undecided: { check: string; missing: readonly string[] }[] = [];
-  for (const { name, actions, judge } of CHECKS) {
-    if (!actions.includes(question.action)) continue;
-    const outcome = judge(world, question);
-    if (!("missing" in outcome)) {
-      findings.push(...outcome);
-      continue;
-    }
-    findings.push(...outcome.findings);
-    if (outcome.missing.length > 0) undecided.push({ check: name, missing: outcome.missing });
-  }
-  return { findings, undecided };
+/** @param stageDeletes  is used for the action `apply`. By default no stage may delete resources. */
+export function answer(world: World, question: Question, stageDeletes: StageDeletes = () => false): Answer {
+  const checks = CHECKS.filter(({ actions }) => actions.includes(question.action));
+  const outcomes = checks.map(({ name, judge }) => ({ name, ...judge(world, question, stageDeletes) }));
+  return {
+    findings: outcomes.flatMap(({ findings }) => findings),
+    undecided: outcomes.flatMap(({ name, missing }) =>
+      missing.length > 0 ? [{ check: name, missing }] : [],
+    ),
+  };
 }

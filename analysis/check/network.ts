@@ -1,39 +1,39 @@
-/** Whether two VPCs can be connected: by the ranges that the config tells, and by those that the VPCs really have. */
+/** Checks that two VPCs can be connected, using both the configured CIDRs and the actual ones. */
 import type { AwsFacts } from "../aws.ts";
 import { encapsulationFindings } from "../traffic/encapsulation.ts";
-import { refuse, type Finding } from "../finding.ts";
+import { defineRule, type Finding } from "../finding.ts";
 import { rangeFindings } from "../vpc/range-findings.ts";
 import { sameRange } from "../vpc/ranges.ts";
 import { vpcsNamed } from "../vpc/select.ts";
 import { CONFIG_ROOT, type RangeSettings } from "../vpc/settings.ts";
 import { check, type Check } from "./check.ts";
 
-/** A range that was added to a VPC later is easily left out of a config, and then overlaps unseen. */
-const untold = (aws: AwsFacts, settings: RangeSettings): Finding[] =>
+const RANGE_UNTOLD = defineRule({
+  code: "RANGE-UNTOLD",
+  severity: "refuse",
+  rule: "the config must list every CIDR of a VPC, including secondary ones, because only listed CIDRs are checked for overlaps",
+  repair: "add the CIDR to the config",
+});
+
+const unlistedCidrFindings = (aws: AwsFacts, settings: RangeSettings): Finding[] =>
   (["old", "new"] as const).flatMap((side) =>
     vpcsNamed(aws, settings[side].name).flatMap(({ id, cidrs }) =>
       cidrs
-        .filter((cidr) => !settings[side].cidrs.some((told) => sameRange(told, cidr)))
+        .filter((cidr) => !settings[side].cidrs.some((listed) => sameRange(listed, cidr)))
         .map((cidr) =>
-          refuse(
-            "RANGE-UNTOLD",
-            `${CONFIG_ROOT}.${side}.cidrs`,
-            `${cidr} of ${id} is not among them`,
-            "an overlap is found only between ranges that are told, secondary ones too",
-            `add ${cidr}`,
-          ),
+          RANGE_UNTOLD(`${CONFIG_ROOT}.${side}.cidrs`, `${cidr} of ${id} is not listed`, {
+            repair: `add ${cidr}`,
+          }),
         ),
     ),
   );
 
 export const NETWORK_CHECKS: readonly Check[] = [
-  check("ranges", ["connect-vpcs"], ["ranges"], ({ ranges }) =>
-    ranges === undefined ? [] : rangeFindings(ranges, CONFIG_ROOT),
+  check("ranges", ["connect-vpcs"], ["ranges"], ({ ranges }) => rangeFindings(ranges, CONFIG_ROOT)),
+  check("ranges-told", ["connect-vpcs"], ["ranges", "aws.vpcs"], ({ ranges, aws }) =>
+    aws === undefined ? [] : unlistedCidrFindings(aws, ranges),
   ),
-  check("ranges-told", ["connect-vpcs"], ["ranges", "vpcs"], ({ ranges, aws }) =>
-    ranges === undefined || aws === undefined ? [] : untold(aws, ranges),
-  ),
-  check("encapsulation", ["connect-vpcs"], ["ranges", "objects"], ({ ranges, objects = [] }) =>
-    ranges?.podsAreVpcAddresses === true ? [] : encapsulationFindings(objects),
+  check("encapsulation", ["connect-vpcs"], ["ranges", "objects"], ({ ranges, objects }) =>
+    ranges.podsAreVpcAddresses ? [] : encapsulationFindings(objects),
   ),
 ];

@@ -1,7 +1,4 @@
-/**
- * What one may ask before a step: the step, with what it touches. The schemas are the one description of a question, for
- * files, command lines and code alike.
- */
+/** A question is a planned action with the objects that it affects. The command-line options are derived from these schemas. */
 import { z } from "zod";
 
 const Names = z.array(z.string().min(1)).min(1);
@@ -14,26 +11,26 @@ const Drain = z.strictObject({
   acknowledge: z.array(z.string()).default([]),
 });
 
-/** The instances behind these nodes are ended for good. */
+/** The instances of these nodes are terminated. */
 const EndNodes = z.strictObject({ action: z.literal("end-nodes"), nodes: Names });
 
-/** These PersistentVolumeClaims, as `namespace/name`, are deleted; or made again after that, to have their old data. */
+/** These PersistentVolumeClaims (`namespace/name`) are deleted, or recreated to get their old data back. */
 const Claims = z.strictObject({
   action: z.enum(["delete-claims", "recreate-claims"]),
   claims: Names,
 });
 
-/** The control plane goes to this version. A number is told apart from a text: YAML reads an unquoted 1.30 as 1.3. */
+/** The control plane is upgraded. A number is accepted so that it can be reported: YAML reads an unquoted 1.30 as 1.3. */
 const Upgrade = z.strictObject({
   action: z.literal("upgrade"),
   target: z.union([z.string(), z.number()]),
-  /** Versions of the tools that would do it. */
+  /** Versions of the tools that would run the upgrade. */
   kubeadm: z.string().optional(),
   talosctl: z.string().optional(),
   talosNodes: z.array(z.string()).optional(),
 });
 
-/** Nodes of new pools join, with these kubelets. */
+/** Nodes of new pools join with these kubelet versions. */
 const JoinPools = z.strictObject({
   action: z.literal("join-pools"),
   pools: z.array(z.strictObject({ name: z.string(), kubelet: z.string() })).min(1),
@@ -54,7 +51,7 @@ const PromoteMember = z.strictObject({
   inSync: z.boolean().default(false),
 });
 
-/** Leaves for good; is down for a while, to go on elsewhere with its data. */
+/** A member leaves permanently, or stops and restarts on another machine with its data. */
 const Member = z.strictObject({ action: z.enum(["leave-member", "move-member"]), member: z.string() });
 
 /** The machine is wiped. `graceful`: it leaves etcd first. */
@@ -64,7 +61,7 @@ const ResetMember = z.strictObject({
   graceful: z.boolean().default(true),
 });
 
-/** The etcd snapshot is to be the way back. */
+/** The etcd snapshot will be the way back. */
 const RelyOnSnapshot = z.strictObject({
   action: z.literal("rely-on-snapshot"),
   maxAgeMinutes: z.number().positive().default(60),
@@ -73,18 +70,18 @@ const RelyOnSnapshot = z.strictObject({
   etcdutl: z.string().optional(),
 });
 
-/** Clients are to find the API server under another address. Both are URLs. */
+/** Clients switch to a new API endpoint. `from` and `to` are URLs. */
 const ReplaceEndpoint = z.strictObject({
   action: z.literal("replace-endpoint"),
   from: z.string(),
   to: z.string(),
-  /** Service-account issuers of the API servers after this step, the signing one first. Left out: they stay as they are. */
+  /** The service-account issuers after this step, with the signing issuer first. Absent if they do not change. */
   issuers: z.array(z.string()).min(1).optional(),
-  /** How long every API server has signed with the new issuer already. */
+  /** How long every API server has been signing with the new issuer. */
   signingHours: z.number().nonnegative().optional(),
 });
 
-/** Two VPCs are connected, with the ranges of the stack's config. */
+/** Two VPCs are connected, using the CIDRs in the stack's config. */
 const ConnectVpcs = z.strictObject({ action: z.literal("connect-vpcs") });
 
 /** `pulumi up` with the resources that a preview has shown. */
@@ -111,5 +108,4 @@ export type Action = Question["action"];
 
 type ByAction = { [Q in Question as Q["action"]]: Q };
 
-/** The question of this action. */
-export type Asking<A extends Action> = ByAction[A];
+export type QuestionFor<A extends Action> = ByAction[A];

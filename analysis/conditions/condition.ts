@@ -1,25 +1,20 @@
 /** A condition is a pure function of the world that a gate or a check requires. */
 import type { z } from "zod";
 import type { Finding } from "../finding.ts";
-import type { Need, World } from "../world.ts";
+import type { Need, WorldWith } from "../world.ts";
 
-/** Returned by a condition that was not given what it has to look at. Never the same as "it holds". */
-export const NOT_DECIDED = "not decided";
-
-export type Judgement = readonly Finding[] | typeof NOT_DECIDED;
-
-export interface Condition<Params extends z.ZodType = z.ZodType> {
+export interface Condition<Params extends z.ZodType = z.ZodType, Needs extends Need = Need> {
   readonly params: Params;
-  /** What it looks at besides the inventory. */
-  readonly needs: readonly Need[];
-  /** Empty: it holds. */
-  readonly judge: (world: World, params: z.output<Params>) => Judgement;
+  /** The parts that it uses besides the inventory. The condition never holds if one of them was not read. */
+  readonly needs: readonly Needs[];
+  /** Returns no findings if the condition holds. For a detail that may be unread, use `required` of `../unread.ts`. */
+  readonly judge: (world: WorldWith<Needs>, params: z.output<Params>) => readonly Finding[];
 }
 
-export function condition<Params extends z.ZodType>(
+export function condition<Params extends z.ZodType, Needs extends Need = never>(
   params: Params,
-  judge: (world: World, params: z.output<Params>) => Judgement,
-  needs: readonly Need[] = [],
-): Condition<Params> {
+  judge: (world: WorldWith<NoInfer<Needs>>, params: z.output<Params>) => readonly Finding[],
+  needs: readonly Needs[] = [],
+): Condition<Params, Needs> {
   return { params, needs, judge };
 }

@@ -1,10 +1,7 @@
-/**
- * Every condition that a gate or a check can demand, by name. Pure: the program judges them at preview, the gate and
- * check commands judge them against the live cluster, by this one function.
- */
+/** Every condition that a gate or a check can require, by name. Previews, gates and checks all call the same `judge`. */
 import type { z } from "zod";
-import type { Finding } from "../finding.ts";
-import { attempt } from "../gaps.ts";
+import { UNDECIDED, type Finding } from "../finding.ts";
+import { attemptWith } from "../unread.ts";
 import { apiClients, apiStays } from "./api-server.ts";
 import { artefact } from "./artefact.ts";
 import { drainAllowed, nodeEmpty } from "./drains.ts";
@@ -42,7 +39,6 @@ import {
   volumesListed,
   volumesRetained,
 } from "./server/volumes.ts";
-import { guarded } from "./unread.ts";
 import { namesGone, vpcEmpty } from "./vpc/leftovers.ts";
 import { peeringActive, vpcAvailable } from "./vpc/network.ts";
 import { foreignTargetsNone } from "./vpc/foreign-targets.ts";
@@ -67,7 +63,7 @@ import {
   workersEmpty,
 } from "./vpc/workers.ts";
 import { budgetPresent, budgetsHealthy, namespaceOwn, workloadReady, workloadsReady } from "./workloads.ts";
-import { NOT_DECIDED, type Condition } from "./condition.ts";
+import type { Condition } from "./condition.ts";
 import type { Need, World } from "../world.ts";
 
 export const CONDITIONS = {
@@ -155,7 +151,7 @@ export const CONDITIONS = {
 
 export type ConditionName = keyof typeof CONDITIONS;
 
-/** A condition with its parameters filled in, of the right type for its name. */
+/** A condition's name with parameters of the matching type. */
 export type Demand = {
   [Name in ConditionName]: {
     readonly condition: Name;
@@ -163,33 +159,24 @@ export type Demand = {
   };
 }[ConditionName];
 
-/** A demand with the sentence that tells people what it is. */
+/** A condition with its parameters and the sentence that describes it to the user. */
 export type Requirement = Demand & { readonly says: string };
 
-/** What keeps the condition from holding; one finding `NOT-DECIDED` when it could not be judged. Throws for bad parameters. */
-export function judge(world: World, demand: Demand): readonly Finding[] {
-  // The parameters are checked by the condition's own schema, whatever its name.
-  const found = CONDITIONS[demand.condition] as unknown as Condition;
-  const params = found.params.parse(demand.with);
-  const tried = attempt(() => found.judge(guarded(world), params));
-  if (tried.decided && tried.value !== NOT_DECIDED) return tried.value;
-  const missing = tried.decided ? [] : tried.missing;
-  return [
-    {
-      code: "NOT-DECIDED",
-      severity: "hold",
-      subject: demand.condition,
-      message: "could not be judged: what it looks at was not read",
-      rule: "what is not known never counts as passed",
-      repair:
-        missing.length === 0
-          ? "the gate reads it from the live cluster at `pulumi up`"
-          : `give the output of: ${missing.join("; ")}`,
-    },
-  ];
+/**
+ * Returns why the condition does not hold, or one `NOT-DECIDED` finding if its input was not read. Throws for bad
+ * parameters.
+ */
+export function judge(world: World, requirement: Demand): readonly Finding[] {
+  // The cast is safe because the condition's own schema validates the parameters.
+  const condition = CONDITIONS[requirement.condition] as unknown as Condition;
+  const params = condition.params.parse(requirement.with);
+  const result = attemptWith(world, condition.needs, (seen) => condition.judge(seen, params));
+  if (result.decided) return result.value;
+  const repair = result.missing.length === 0 ? undefined : `provide ${result.missing.join("; ")}`;
+  return [UNDECIDED(requirement.condition, "could not be judged because its input was not read", { repair })];
 }
 
-/** What has to be read before these can be judged. */
-export function needsOf(demands: readonly Demand[]): ReadonlySet<Need> {
-  return new Set(demands.flatMap(({ condition }) => CONDITIONS[condition].needs));
+/** The parts that must be read before these requirements can be judged. */
+export function needsOf(requirements: readonly Demand[]): ReadonlySet<Need> {
+  return new Set(requirements.flatMap(({ condition }): readonly Need[] => CONDITIONS[condition].needs));
 }

@@ -3,15 +3,16 @@ import { X509Certificate } from "node:crypto";
 import { isIP } from "node:net";
 import { z } from "zod";
 import type { ApiServerFacts } from "../../analysis/world.ts";
-import { fileProblem } from "./check.ts";
-import type { GivenFile, Located, Place } from "./place.ts";
+import { errorText } from "../../analysis/support/text.ts";
+import { FILE_VALUE, fileProblem } from "./validate.ts";
+import type { InputFile, Located, FileLocation } from "./location.ts";
 
 const PEM = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/;
 const ISSUER = "--service-account-issuer";
 
-/** Of a pod, as far as it tells something about its API server. */
+/** The fields that are read from an API server's pod. */
 const ServerPod = z.object({
-  // Those of Talos had `k8s-app` alone up to 1.8 (siderolabs/talos#9484).
+  // Up to 1.8, Talos set only `k8s-app` (siderolabs/talos#9484).
   metadata: z.object({
     labels: z.union([
       z.object({ component: z.literal("kube-apiserver") }),
@@ -32,12 +33,15 @@ export interface Certificate {
   readonly names: readonly string[];
 }
 
-/** And no document that has one somewhere in it; `openssl x509 -text` begins like one. */
-export const isCertificate = ({ text }: GivenFile): boolean =>
+/** Excludes JSON and YAML that merely contain a certificate. The output of `openssl x509 -text` only looks like YAML. */
+export const isCertificate = ({ text }: InputFile): boolean =>
   !/^\s*[[{]|^(?!Certificate:)[A-Za-z]+:/.test(text) && PEM.test(text);
 
-/** The first one of a file: `openssl s_client -showcerts` prints the server's own before those that signed it. */
-export function certificateIn(file: GivenFile, problems: Located[]): Certificate | null {
+/**
+ * Reads a file's first certificate, because `openssl s_client -showcerts` prints the server's certificate before its
+ * issuers.
+ */
+export function certificateIn(file: InputFile, problems: Located[]): Certificate | null {
   try {
     const { subjectAltName = "" } = new X509Certificate(PEM.exec(file.text)?.[0] ?? "");
     const names = [...subjectAltName.matchAll(/(?:DNS|IP Address):("[^"]*"|[^,]+)/g)].map(([, name = ""]) =>
@@ -45,10 +49,10 @@ export function certificateIn(file: GivenFile, problems: Located[]): Certificate
     );
     return { file: file.name, names };
   } catch (error) {
-    const place: Place = { file: file.name, start: 0, path: [] };
+    const location: FileLocation = { file: file.name, start: 0, path: [] };
     problems.push(
-      fileProblem(place, `has a certificate that cannot be read: ${(error as Error).message}`, {
-        rule: "a certificate in PEM form",
+      fileProblem(FILE_VALUE, location, `has a certificate that cannot be read: ${errorText(error)}`, {
+        rule: "a certificate must be in PEM format",
         repair: "save it again: openssl s_client -connect HOST:6443 </dev/null",
       }),
     );
@@ -57,8 +61,9 @@ export function certificateIn(file: GivenFile, problems: Located[]): Certificate
 }
 
 /**
- * Each certificate goes to one machine: its own has its name or address, as kubeadm and others put them, but often those of all others
- * too. One that fits none is some server's all the same, and is called by its file.
+ * Assigns each certificate to one machine. A certificate usually has its machine's name or address, but often those of all
+ * the other machines too. A certificate that matches no machine still belongs to some server, which is then named after the
+ * file.
  */
 export function apiServers(
   pods: readonly unknown[],
@@ -81,26 +86,26 @@ export function apiServers(
       );
     return [{ name: spec.nodeName, machine: status?.hostIP ?? spec.nodeName, issuers }];
   });
-  const left = new Set(certificates);
-  const taken = new Map<string, Certificate>();
+  const unassigned = new Set(certificates);
+  const assigned = new Map<string, Certificate>();
   for (const fits of [isFileOf, isFor, () => true]) {
     for (const server of servers) {
-      const own = taken.has(server.machine) ? undefined : [...left].find((one) => fits(one, server));
+      const own = assigned.has(server.machine) ? undefined : [...unassigned].find((one) => fits(one, server));
       if (own === undefined) continue;
-      taken.set(server.machine, own);
-      left.delete(own);
+      assigned.set(server.machine, own);
+      unassigned.delete(own);
     }
   }
   const all = [
     ...servers.map(({ name, machine, issuers }) => {
-      const own = taken.get(machine);
+      const own = assigned.get(machine);
       return {
         name: own === undefined || isFileOf(own, { name }) || isFor(own, { name, machine }) ? name : own.file,
         ...(issuers.length === 0 ? {} : { issuers }),
         ...(own === undefined ? {} : { certificateNames: own.names }),
       };
     }),
-    ...[...left].map(({ file, names }) => ({ name: file, certificateNames: names })),
+    ...[...unassigned].map(({ file, names }) => ({ name: file, certificateNames: names })),
   ];
   return all.length === 0 ? undefined : all;
 }

@@ -1,4 +1,4 @@
-/** What is read of the output of `aws … describe-…`, by the key that it has at the top. */
+/** Schemas for the fields that are read from the output of `aws … describe-…`, by its top-level key. */
 import { z } from "zod";
 
 const Text = z.string();
@@ -156,7 +156,7 @@ export const AWS_SHAPES = {
     Target: z.object({ Id: Text, Port: Count }),
     TargetHealth: z.object({ State: Text.optional(), Reason: Text.optional() }).optional(),
   }),
-  /** Of a target group. */
+  /** A target group's attributes. */
   Attributes: z.object({ Key: Text, Value: Text.optional() }),
 } as const;
 

@@ -1,5 +1,6 @@
-/** The AWS side from the files that `aws … describe-…` wrote. */
+/** Reads AWS facts from the saved output of `aws … describe-…`. */
 import type { AwsFacts, InterfaceFacts, RecordFacts, TargetGroupFacts } from "../../analysis/aws.ts";
+import { isObject, type JsonObject } from "../../analysis/support/json.ts";
 import {
   deregistrationDelay,
   groupFacts,
@@ -17,16 +18,16 @@ import {
   vpcFacts,
 } from "../aws/facts.ts";
 import { AWS_SHAPES, type AwsKey } from "./aws-shapes.ts";
-import { checked, fileProblem, isObject, type Json, type Source } from "./check.ts";
+import { validated, FILE_INCOMPLETE, fileProblem, type Format } from "./validate.ts";
 import type { Document } from "./documents.ts";
-import { inside, type Located, type Place } from "./place.ts";
+import { inside, type Located, type FileLocation } from "./location.ts";
 
-const SOURCE: Source = {
-  rule: "the output of `aws … describe-…` or `list-…`, as it is",
+const FORMAT: Format = {
+  rule: "the file must be the unedited output of `aws … describe-…` or `list-…`",
   repair: "save it again with --output json, without --query",
 };
 
-/** Which key has which part. */
+/** The top-level key that holds each part. */
 const PARTS = {
   vpcs: "Vpcs",
   subnets: "Subnets",
@@ -41,7 +42,7 @@ const PARTS = {
   volumes: "Volumes",
 } as const satisfies Partial<Record<keyof AwsFacts, AwsKey>>;
 
-/** What tells two entries apart; without one all are kept. Two regions may have a name each. */
+/** The field by which duplicates are removed; other lists keep all entries. Names are not unique across regions. */
 const IDS: Partial<Record<AwsKey, string>> = {
   Vpcs: "VpcId",
   Subnets: "SubnetId",
@@ -56,22 +57,22 @@ const IDS: Partial<Record<AwsKey, string>> = {
   HostedZones: "Id",
 };
 
-/** Of one file, since these do not say what they are of. */
-interface Part {
-  readonly place: Place;
+/** The entries of one file. Some outputs do not name their resource, so the file name is needed. */
+interface FileEntries {
+  readonly location: FileLocation;
   readonly entries: readonly unknown[];
 }
 
 export class AwsFiles {
   readonly #problems: Located[];
-  readonly #parts = new Map<AwsKey, Part[]>();
+  readonly #parts = new Map<AwsKey, FileEntries[]>();
 
   constructor(problems: Located[]) {
     this.#problems = problems;
   }
 
-  /** False: it is no output of the AWS CLI that is read here. */
-  add({ place, value }: Document): boolean {
+  /** Returns false if the document is not a supported output of the AWS CLI. */
+  add({ location, value }: Document): boolean {
     if (!isObject(value)) return false;
     const lists = Object.entries(value).filter((pair): pair is [AwsKey, unknown[]] => {
       const [key, list] = pair;
@@ -79,24 +80,22 @@ export class AwsFiles {
     });
     for (const [key, list] of lists) {
       const entries = list.flatMap((one, index) => {
-        const entry = checked(AWS_SHAPES[key], one, inside(place, key, index), SOURCE, this.#problems);
+        const entry = validated(AWS_SHAPES[key], one, inside(location, key, index), FORMAT, this.#problems);
         return entry === null ? [] : [entry];
       });
-      this.#parts.set(key, [...(this.#parts.get(key) ?? []), { place, entries }]);
+      this.#parts.set(key, [...(this.#parts.get(key) ?? []), { location, entries }]);
     }
     const more = ["NextToken", "NextMarker", "NextRecordName"].find((key) => Boolean(value[key]));
     if (lists.length > 0 && more !== undefined)
-      this.#problems.push({
-        ...fileProblem(place, `is only a part of what there is: ${more} says that more follows`, {
-          rule: "what is on the other pages would count as not there",
+      this.#problems.push(
+        fileProblem(FILE_INCOMPLETE, location, `is incomplete: ${more} shows that more pages follow`, {
           repair: "save it again without --max-items and --no-paginate",
         }),
-        code: "FILE-INCOMPLETE",
-      });
+      );
     return lists.length > 0;
   }
 
-  /** Undefined: no file has any of it. */
+  /** Undefined if no file has AWS facts. */
   facts(): AwsFacts | undefined {
     if (!Object.values(PARTS).some((key) => this.#parts.has(key))) return undefined;
     const instances = this.#all("Reservations").flatMap(
@@ -139,33 +138,32 @@ export class AwsFiles {
     return this.#parts.has("NetworkInterfaces") ? this.#map("NetworkInterfaces", interfaceFacts) : undefined;
   }
 
-  /** Of two entries with one id that of the later file. */
+  /** If two entries have the same id, the later file wins. */
   #all(key: AwsKey): readonly unknown[] {
     const entries = (this.#parts.get(key) ?? []).flatMap((part) => part.entries);
     const id = IDS[key];
     if (id === undefined) return entries;
-    return [...new Map(entries.map((one) => [(one as Json)[id] ?? one, one])).values()];
+    return [...new Map(entries.map((one) => [(one as JsonObject)[id] ?? one, one])).values()];
   }
 
-  /** The shapes were checked when they came in. */
+  /** The cast is safe because `add` validated the entries. */
   #map<Facts>(key: AwsKey, toFacts: (wire: never) => Facts): Facts[] {
     return this.#all(key).map((one) => toFacts(one as never));
   }
 
-  /** Null: of one of them nobody knows the targets. */
+  /** Null if the targets of any group are unknown. */
   #targetGroups(): TargetGroupFacts[] | null {
     const groups = this.#all("TargetGroups") as readonly { readonly TargetGroupName: string }[];
     const names = groups.map((group) => group.TargetGroupName);
     const healths = this.#named("TargetHealthDescriptions", names);
     const attributes = this.#named("Attributes", names);
-    const silent = names.filter((name) => !healths.has(name));
+    const withoutHealth = names.filter((name) => !healths.has(name));
     const [first] = this.#parts.get("TargetGroups") ?? [];
-    if (silent.length > 0 && first !== undefined) {
-      this.#tell(
-        first.place,
-        `nothing says which targets ${silent.join(", ")} ${silent.length === 1 ? "has" : "have"}`,
-        "`describe-target-health` does not say what it is of: the name of its file has to have the target group's name in it",
-        `aws elbv2 describe-target-health --target-group-arn ARN > health-${silent[0] ?? ""}.json, for each`,
+    if (withoutHealth.length > 0 && first !== undefined) {
+      this.#warnIncomplete(
+        first.location,
+        `no file lists the targets of ${withoutHealth.join(", ")}: \`describe-target-health\` does not name its target group, so the file name must contain that name`,
+        `aws elbv2 describe-target-health --target-group-arn ARN > health-${withoutHealth[0] ?? ""}.json, for each target group`,
       );
       return null;
     }
@@ -178,49 +176,46 @@ export class AwsFiles {
     );
   }
 
-  /** Null: of some of them nobody knows the zone. */
+  /** Null if the hosted zone of any record is unknown. */
   #records(): RecordFacts[] | null {
     const parts = (this.#parts.get("ResourceRecordSets") ?? []).map((part) => this.#recordsOf(part));
     return parts.includes(null) ? null : parts.flatMap((records) => records ?? []);
   }
 
-  #recordsOf({ place, entries }: Part): RecordFacts[] | null {
+  #recordsOf({ location, entries }: FileEntries): RecordFacts[] | null {
     const zones = this.#all("HostedZones") as readonly { readonly Id: string; readonly Name: string }[];
     const apex = (entries as readonly { Name: string; Type: string }[]).find(({ Type }) => Type === "SOA");
     const id =
-      /(?<![A-Z0-9])Z[A-Z0-9]{5,31}(?![A-Z0-9])/.exec(place.file)?.[0] ??
+      /(?<![A-Z0-9])Z[A-Z0-9]{5,31}(?![A-Z0-9])/.exec(location.file)?.[0] ??
       zones.find(({ Name }) => Name === apex?.Name)?.Id.replace("/hostedzone/", "");
     if (id !== undefined) return entries.map((one) => recordFacts(id, one as never));
-    this.#tell(
-      place,
-      "nothing says of which hosted zone these records are",
-      "`list-resource-record-sets` does not say it: the name of its file has to have the zone's id in it",
-      "rename it, such as records-Z0123456789ABCDEFGHIJ.json, or give the output of `aws route53 list-hosted-zones` too",
+    this.#warnIncomplete(
+      location,
+      "the hosted zone of these records is unknown: `list-resource-record-sets` does not name it, so the file name must contain the zone's id",
+      "rename the file, for example to records-Z0123456789ABCDEFGHIJ.json, or add the output of `aws route53 list-hosted-zones`",
     );
     return null;
   }
 
-  /** Each file belongs to the longest of the names that its own name has in it; to the only one, where there is only one. */
+  /** Assigns each file to the longest name that its file name contains. If there is only one name, any file matches. */
   #named(key: AwsKey, names: readonly string[]): ReadonlyMap<string, readonly unknown[]> {
     const byName = new Map<string, readonly unknown[]>();
-    for (const { place, entries } of this.#parts.get(key) ?? []) {
-      const [longest] = names.filter((name) => place.file.includes(name)).sort((a, b) => b.length - a.length);
+    for (const { location, entries } of this.#parts.get(key) ?? []) {
+      const [longest] = names
+        .filter((name) => location.file.includes(name))
+        .sort((a, b) => b.length - a.length);
       const name = longest ?? (names.length === 1 ? names[0] : undefined);
       if (name !== undefined) byName.set(name, entries);
     }
     return byName;
   }
 
-  #tell(place: Place, message: string, rule: string, repair: string): void {
-    this.#problems.push({
-      ...fileProblem(place, message, { rule, repair }),
-      code: "FILE-INCOMPLETE",
-      severity: "warn",
-    });
+  #warnIncomplete(location: FileLocation, message: string, repair: string): void {
+    this.#problems.push(fileProblem(FILE_INCOMPLETE, location, message, { severity: "warn", repair }));
   }
 }
 
-/** Of zones such as `eu-central-1a` and `us-west-2-lax-1a`. Null: of none, or of several regions. */
+/** The region of zones such as `eu-central-1a` or `us-west-2-lax-1a`. Null unless there is exactly one region. */
 function regionOf(zones: readonly string[]): string | null {
   const regions = new Set(zones.map((zone) => /^[a-z]{2,4}(-[a-z]+)+-\d+/.exec(zone)?.[0] ?? ""));
   const [region = ""] = regions;

@@ -1,21 +1,23 @@
 /**
- * The picture of a cluster from files in the formats that people have, so that a reviewer without access judges the same facts
- * as the program does. Text in, facts out: what is read from disk, and the time, are the caller's.
+ * Builds a `World` from the saved output of kubectl, aws, etcdctl and pulumi. It uses the same mappings as the live reader,
+ * so a reviewer without access judges the same facts as the program. The caller reads the files and supplies the time.
  */
 import path from "node:path";
 import type { World } from "../../analysis/world.ts";
-import type { SnapshotFacts } from "../../analysis/etcd/snapshot.ts";
+import type { SnapshotFacts } from "../../analysis/etcd/facts.ts";
+import { defineRule } from "../../analysis/finding.ts";
+import { isObject } from "../../analysis/support/json.ts";
 import { readVersion } from "../../analysis/versions/versions.ts";
 import { apiServers, certificateIn, isCertificate, type Certificate } from "./api-servers.ts";
 import { AwsFiles } from "./aws.ts";
-import { fileProblem, isObject } from "./check.ts";
+import { fileProblem } from "./validate.ts";
 import { documentsIn, type Document } from "./documents.ts";
 import { EtcdFiles } from "./etcd.ts";
 import { isKubernetes, KubernetesObjects } from "./kubernetes.ts";
-import { inside, type GivenFile, type Located, type Place } from "./place.ts";
+import { inside, type InputFile, type Located, type FileLocation } from "./location.ts";
 import {
   exportedStack,
-  placeOfSetting,
+  locationOfSetting,
   plannedUpdate,
   stackSettings,
   type ExportedStack,
@@ -23,35 +25,43 @@ import {
 } from "./pulumi.ts";
 import { snapshotEvidence } from "./snapshot.ts";
 
+/** Only a warning, because a folder of dumps often has other files, and missing input is reported as not decided. */
+const FILE_UNKNOWN = defineRule({
+  code: "FILE-UNKNOWN",
+  severity: "warn",
+  rule: "only the formats that `migrate check --help` lists are read",
+  repair: "save the command's output as JSON (-o json, --output json), or leave the file out",
+});
+
 export interface ReadFiles {
   readonly world: World;
-  /** Everything that is wrong with the files; as warnings, what is in them and cannot be made use of. */
+  /** Errors in the files, and warnings about content that cannot be used. */
   readonly problems: readonly Located[];
-  /** Of the last `Pulumi.STACK.yaml`. */
+  /** From the last `Pulumi.STACK.yaml`. */
   readonly settings: StackSettings | null;
-  /** Of the last `pulumi stack export`. */
+  /** From the last `pulumi stack export`. */
   readonly stack: ExportedStack | null;
-  /** Where a finding's subject is in the files; null: in none, or nobody knows. */
-  readonly placeOf: (subject: string) => Place | null;
+  /** Finds a finding's subject in the files; null if it is not found. */
+  readonly locationOf: (subject: string) => FileLocation | null;
 }
 
 export interface ReadOptions {
-  /** A kind of Kubernetes object that is in no file is not in the cluster either. */
+  /** Treats a Kubernetes kind that is in no file as absent from the cluster. */
   readonly complete?: boolean;
   /** ISO 8601. */
   readonly now?: string;
-  /** Found otherwise, such as by a look at the snapshot itself. */
+  /** The facts from the snapshot file itself. */
   readonly snapshot?: SnapshotFacts;
 }
 
-/** Throws for no text whatever. */
-export function readFiles(files: readonly GivenFile[], options: ReadOptions = {}): ReadFiles {
-  const reading = new Reading();
-  for (const file of files) reading.add(file);
-  return reading.result(options);
+/** Never throws, whatever the files contain. */
+export function readFiles(files: readonly InputFile[], options: ReadOptions = {}): ReadFiles {
+  const builder = new WorldBuilder();
+  for (const file of files) builder.add(file);
+  return builder.result(options);
 }
 
-class Reading {
+class WorldBuilder {
   readonly #problems: Located[] = [];
   readonly #kubernetes = new KubernetesObjects(this.#problems);
   readonly #etcd = new EtcdFiles(this.#problems);
@@ -60,11 +70,11 @@ class Reading {
   #serverVersion: string | null = null;
   #kubectl: string | undefined;
   #update: Pick<World, "resources" | "steps"> = {};
-  #settings: { readonly settings: StackSettings; readonly place: Place } | null = null;
+  #settings: { readonly settings: StackSettings; readonly location: FileLocation } | null = null;
   #stack: ExportedStack | null = null;
   #snapshot: SnapshotFacts | null = null;
 
-  add(file: GivenFile): void {
+  add(file: InputFile): void {
     if (isCertificate(file)) {
       const certificate = certificateIn(file, this.#problems);
       if (certificate !== null) this.#certificates.push(certificate);
@@ -73,12 +83,12 @@ class Reading {
     const { documents, problems } = documentsIn(file);
     this.#problems.push(...problems);
     for (const document of documents) {
-      if (!this.#take(document)) this.#problems.push(notKnown(document));
+      if (!this.#take(document)) this.#problems.push(unknownFormat(document));
     }
   }
 
   result({ complete = false, now, snapshot }: ReadOptions): ReadFiles {
-    this.#kubernetes.tellPages();
+    this.#kubernetes.reportMissingPages();
     const { objects } = this.#kubernetes;
     const parts: { readonly [Key in keyof World]: World[Key] | undefined } = {
       inventory: this.#kubernetes.inventory(complete, this.#serverVersion),
@@ -96,41 +106,41 @@ class Reading {
       now,
     };
     return {
-      // A part that is undefined was not read: it is left out.
+      // Parts that were not read are omitted.
       world: Object.fromEntries(
         Object.entries(parts).filter(([, part]) => part !== undefined),
       ) as unknown as World,
       problems: this.#problems,
       settings: this.#settings?.settings ?? null,
       stack: this.#stack,
-      placeOf: (subject) =>
-        this.#kubernetes.placeOf(subject) ??
+      locationOf: (subject) =>
+        this.#kubernetes.locationOf(subject) ??
         (this.#settings === null
           ? null
-          : placeOfSetting(subject, this.#settings.settings, this.#settings.place)),
+          : locationOfSetting(subject, this.#settings.settings, this.#settings.location)),
     };
   }
 
-  /** The file may have changed since the evidence was written, which knows more of it. */
-  #snapshotWith(looked: SnapshotFacts | undefined): SnapshotFacts | undefined {
-    const told = this.#snapshot ?? undefined;
-    if (looked === undefined || told === undefined) return looked ?? told;
-    if (path.basename(looked.path) !== path.basename(told.path)) return looked;
-    const { bytes, hash } = looked;
-    return { ...told, path: looked.path, bytes, hash };
+  /** The evidence has more facts, but the size and hash come from the file, which may have changed since. */
+  #snapshotWith(file: SnapshotFacts | undefined): SnapshotFacts | undefined {
+    const evidence = this.#snapshot ?? undefined;
+    if (file === undefined || evidence === undefined) return file ?? evidence;
+    if (path.basename(file.path) !== path.basename(evidence.path)) return file;
+    const { bytes, hash } = file;
+    return { ...evidence, path: file.path, bytes, hash };
   }
 
-  /** False: nobody knows what it is. */
+  /** Returns false if the format is unknown. */
   #take(document: Document): boolean {
-    const { place, value } = document;
+    const { location, value } = document;
     if (isKubernetes(value)) {
-      this.#kubernetes.add({ place, value });
+      this.#kubernetes.add({ location, value });
       return true;
     }
-    // As `jq .items` leaves them.
+    // A bare list of objects, as `jq .items` prints it.
     if (Array.isArray(value) && value.length > 0 && value.every(isKubernetes)) {
       for (const [index, one] of value.entries())
-        this.#kubernetes.add({ place: inside(place, index), value: one });
+        this.#kubernetes.add({ location: inside(location, index), value: one });
       return true;
     }
     if (this.#etcd.add(document) || this.#aws.add(document)) return true;
@@ -146,7 +156,7 @@ class Reading {
     }
     const settings = stackSettings(document);
     if (settings !== null) {
-      this.#settings = { settings, place };
+      this.#settings = { settings, location };
       return true;
     }
     const snapshot = snapshotEvidence(document);
@@ -169,19 +179,14 @@ class Reading {
   }
 }
 
-/** Not a refusal: a folder of dumps has more in it than is read here, and what lacks is "not decided" anyway. */
-function notKnown({ place, value }: Document): Located {
+function unknownFormat({ location, value }: Document): Located {
   const keys = isObject(value) ? Object.keys(value) : [];
   const what = isObject(value)
     ? keys.length === 0
-      ? "has nothing in it"
+      ? "is an empty object"
       : `has the keys ${keys.slice(0, 5).join(", ")}`
     : Array.isArray(value)
       ? "is a list"
-      : "is mere text";
-  const problem = fileProblem(place, `${what}: no format that is read here`, {
-    rule: "`migrate check --help` lists what is read",
-    repair: "save the output of the command as JSON (-o json, --output json), or leave the file out",
-  });
-  return { ...problem, code: "FILE-UNKNOWN", severity: "warn" };
+      : "is plain text";
+  return fileProblem(FILE_UNKNOWN, location, `${what}, which matches no supported format`);
 }

@@ -1,4 +1,4 @@
-/** What is read of Kubernetes objects, of which type it has to be. Everything else in them is left alone. */
+/** Schemas for the fields that are read from Kubernetes objects. All other fields are ignored. */
 import { z } from "zod";
 import { wholeValue } from "../quantity.ts";
 
@@ -12,7 +12,7 @@ const isQuantity = (text: string): boolean => {
     return false;
   }
 };
-/** In a manifest it may be a number. */
+/** A manifest may write a quantity as a number. */
 const Quantities = z.record(
   z.string(),
   z.union([z.string(), z.number()]).transform(String).refine(isQuantity, "a quantity, such as 250m or 1.5Gi"),
@@ -32,7 +32,7 @@ const Metadata = z.object({
     )
     .optional(),
 });
-/** kubectl puts a manifest without a namespace into that of its context, which is `default` unless somebody changed it. */
+/** kubectl applies a manifest without a namespace to the context's namespace, which is usually `default`. */
 const Namespaced = Metadata.extend({ namespace: Name.default("default") });
 
 const Conditions = z
@@ -95,7 +95,7 @@ const Node = z.object({
     })
     .optional(),
   status: z.object({
-    // Such as `kwok-v0.6.0`: of some virtual nodes it is no version, which matters to those alone who ask about versions.
+    // Some virtual nodes report an invalid version, such as `kwok-v0.6.0`. Only the version checks reject it.
     nodeInfo: z.object({ kubeletVersion: z.string(), osImage: z.string().optional() }).optional(),
     addresses: z.array(z.object({ type: z.string(), address: z.string() })).optional(),
     conditions: Conditions,
@@ -128,7 +128,7 @@ const Pod = z.object({
     hostNetwork: z.boolean().optional(),
     containers: z.array(Container),
     initContainers: z.array(Container).optional(),
-    // Kept whole: one that names no source is an emptyDir.
+    // All keys are kept, because a volume without a source is an emptyDir.
     volumes: z
       .array(
         z.looseObject({
@@ -192,7 +192,7 @@ const Pod = z.object({
 
 const Counts = z.number().int().nonnegative();
 
-/** What makes pods after a template. */
+/** A controller that creates pods from a template. */
 const Workload = z.object({
   metadata: Namespaced,
   spec: z.object({
@@ -207,7 +207,7 @@ const Workload = z.object({
   status: z.object({ readyReplicas: Counts.optional() }).optional(),
 });
 
-/** Another text, such as a number in quotes, is refused by the API server too. */
+/** The API server also rejects any other string, such as a quoted number. */
 const NumberOrPercentage = z
   .union([z.number(), z.string()])
   .refine(
@@ -253,7 +253,7 @@ const Service = z.object({
 
 const List = z.array(z.string()).optional();
 
-/** Both kinds of them. */
+/** Validating or mutating. */
 const WebhookConfiguration = z.object({
   metadata: Metadata,
   webhooks: z
@@ -277,7 +277,7 @@ const WebhookConfiguration = z.object({
     .optional(),
 });
 
-/** Nulls are taken away before: a Service without endpoints has one. */
+/** An empty slice has `endpoints: null`, and nulls are removed before validation. */
 const EndpointSlice = z.object({
   metadata: Namespaced,
   endpoints: z
@@ -295,7 +295,7 @@ const PersistentVolumeClaim = z.object({
   spec: z.object({ volumeName: z.string().optional(), accessModes: z.array(z.string()).optional() }),
 });
 
-/** Its other keys name the plugin: all are kept. */
+/** All keys of the spec are kept, because one of them names the volume plugin. */
 const PersistentVolume = z.object({
   metadata: Metadata,
   spec: z.looseObject({
@@ -318,7 +318,7 @@ const VolumeAttachment = z.object({
   status: z.object({ attached: z.boolean().optional() }).optional(),
 });
 
-/** Nulls are taken away before. */
+/** `drivers` may be null, and nulls are removed before validation. */
 const CSINode = z.object({
   metadata: Metadata,
   spec: z.object({

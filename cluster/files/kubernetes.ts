@@ -4,6 +4,7 @@ import type { z } from "zod";
 import { withBudgetStatus } from "../../analysis/budgets/status.ts";
 import { expectedEndpoints } from "../../analysis/workloads/endpoints.ts";
 import type { Inventory, PodFacts, ServiceFacts } from "../../analysis/inventory.ts";
+import { isObject, type JsonObject } from "../../analysis/support/json.ts";
 import { show, wrongType } from "../../analysis/support/show.ts";
 import {
   budgetFacts,
@@ -18,12 +19,13 @@ import {
 import { endpointFacts, serviceOf } from "../endpoints.ts";
 import { attachmentFacts, claimFacts, volumeFacts, volumeLimitFacts } from "../storage.ts";
 import { webhookFacts } from "../webhooks.ts";
-import { checked, fileProblem, isObject, type Json, type Source } from "./check.ts";
+import { FILE_BROKEN } from "./documents.ts";
+import { validated, FILE_INCOMPLETE, FILE_VALUE, fileProblem, type Format } from "./validate.ts";
 import { SHAPES, type KnownKind } from "./kubernetes-shapes.ts";
-import { inside, type Located, type Place } from "./place.ts";
+import { inside, type Located, type FileLocation } from "./location.ts";
 
-const SOURCE: Source = {
-  rule: "an object as the Kubernetes API has it",
+const FORMAT: Format = {
+  rule: "an object must match the schema of the Kubernetes API",
   repair: "correct the manifest, or save it again: kubectl get KIND -A -o json",
 };
 
@@ -48,75 +50,77 @@ export interface RawObject {
   readonly items?: unknown;
 }
 
-export const isKubernetes = (value: unknown): value is RawObject & Json =>
+export const isKubernetes = (value: unknown): value is RawObject & JsonObject =>
   isObject(value) && typeof value["apiVersion"] === "string" && typeof value["kind"] === "string";
 
 export class KubernetesObjects {
   /** By kind, then by namespace and name. */
   readonly #known = new Map<KnownKind, Map<string, Shaped>>();
-  readonly #raw: Json[] = [];
-  /** By kind, namespace and name, as findings name them; in lower case. */
-  readonly #places = new Map<string, Place>();
-  /** Budgets of manifests, by namespace and name: the cluster has not seen them like this. */
+  readonly #raw: JsonObject[] = [];
+  /** Keyed by a finding's subject in lower case: kind, namespace and name. */
+  readonly #locations = new Map<string, FileLocation>();
+  /** The `namespace/name` of each budget from a manifest. The cluster has not computed its status. */
   readonly #proposed = new Set<string>();
-  /** By kind: where a list begins that goes on elsewhere. Null: its last page is here. */
-  readonly #pages = new Map<string, Place | null>();
+  /** The first page of each kind's paginated list; null once the last page was seen. */
+  readonly #pages = new Map<string, FileLocation | null>();
   readonly #problems: Located[];
 
   constructor(problems: Located[]) {
     this.#problems = problems;
   }
 
-  add({ place, value }: { readonly place: Place; readonly value: RawObject & Json }): void {
+  add({
+    location,
+    value,
+  }: {
+    readonly location: FileLocation;
+    readonly value: RawObject & JsonObject;
+  }): void {
     const { kind, apiVersion, metadata, items = [] } = value;
-    const instead = notAnObject(value);
-    if (instead !== null) {
-      this.#problems.push({ ...fileProblem(place, instead, SOURCE), code: "FILE-BROKEN" });
+    const problem = notAnObject(value);
+    if (problem !== null) {
+      this.#problems.push(fileProblem(FILE_BROKEN, location, problem, { repair: FORMAT.repair }));
       return;
     }
-    // Some kinds are called so and are none: these have names.
+    // Some kinds end in "List" without being lists. Unlike lists, their objects have names.
     if (!kind.endsWith("List") || (isObject(metadata) && metadata["name"] !== undefined)) {
-      this.#addOne(kind, apiVersion, value, place);
+      this.#addOne(kind, apiVersion, value, location);
       return;
     }
     if (!Array.isArray(items)) {
       const message = `${show(items)} ${wrongType(items, "array")}`;
-      this.#problems.push(fileProblem(inside(place, "items"), message, SOURCE));
+      this.#problems.push(fileProblem(FILE_VALUE, inside(location, "items"), message, FORMAT));
       return;
     }
-    // The API leaves kind and version of the items out where the list has them.
+    // In a typed list, the API omits the items' kind and version.
     const listed = kind.slice(0, -"List".length);
     const { continue: next } = isObject(metadata) ? metadata : {};
     if (typeof next !== "string" || next === "") this.#pages.set(listed, null);
-    else if (!this.#pages.has(listed)) this.#pages.set(listed, place);
+    else if (!this.#pages.has(listed)) this.#pages.set(listed, location);
     const known = knownKind(listed, apiVersion);
     if (known !== null) this.#of(known);
     for (const [index, item] of (items as readonly unknown[]).entries()) {
-      const at = inside(place, "items", index);
-      if (isKubernetes(item)) this.add({ place: at, value: item });
+      const at = inside(location, "items", index);
+      if (isKubernetes(item)) this.add({ location: at, value: item });
       else this.#addOne(listed, apiVersion, item, at);
     }
   }
 
-  /** Lists of which the last page is in no file. */
-  tellPages(): void {
-    for (const [kind, place] of this.#pages) {
-      if (place === null) continue;
-      this.#problems.push({
-        ...fileProblem(place, `is one page of several, and the last one of this ${kind}List is in no file`, {
-          rule: "what is on the other pages would count as not there",
-          repair: "save it whole: kubectl get KIND -A -o json asks for all pages by itself",
-        }),
-        code: "FILE-INCOMPLETE",
-      });
+  /** Reports lists whose last page is in no file. */
+  reportMissingPages(): void {
+    for (const [kind, location] of this.#pages) {
+      if (location === null) continue;
+      const message = `is one page of several, and no file has the last page of this ${kind}List`;
+      const repair = "save the whole list: kubectl get KIND -A -o json fetches all pages";
+      this.#problems.push(fileProblem(FILE_INCOMPLETE, location, message, { repair }));
     }
   }
 
-  placeOf(subject: string): Place | null {
-    return this.#places.get(subject.toLowerCase()) ?? null;
+  locationOf(subject: string): FileLocation | null {
+    return this.#locations.get(subject.toLowerCase()) ?? null;
   }
 
-  /** Secrets left out; and what is made by an object that is here, since it would say the same once more. */
+  /** Omits Secrets, and objects whose owner is present, because they would repeat the owner's findings. */
   get objects(): readonly unknown[] {
     const uids = new Set(this.#raw.map((one) => uidOf(one["metadata"])));
     return this.#raw.filter(({ metadata }) => {
@@ -127,12 +131,12 @@ export class KubernetesObjects {
   }
 
   /**
-   * @param complete  a kind that is in no file is not in the cluster either
-   * @param serverVersion  null: not known
+   * @param complete  treats a kind that is in no file as absent from the cluster
+   * @param serverVersion  null if unknown
    */
   inventory(complete: boolean, serverVersion: string | null): Inventory {
     const read = (kind: KnownKind): boolean => complete || this.#known.has(kind);
-    // Its shape was checked when it came in.
+    // The cast is safe because `#addOne` validated the object.
     const facts = <Facts>(kind: KnownKind, toFacts: (wire: never) => Facts): Facts[] =>
       [...(this.#known.get(kind)?.values() ?? [])].map((object) => toFacts(object as never));
     const ifRead = <Key extends keyof Inventory, Facts>(
@@ -147,7 +151,7 @@ export class KubernetesObjects {
     if (!read("Node")) unread.push("nodes");
     if (!read("Pod")) unread.push("pods");
     if (!read("PodDisruptionBudget")) unread.push("budgets");
-    // Pods of a kind that nobody has read would look like orphans.
+    // Pods would look like orphans if their owner's kind was not read.
     const owners = new Set(pods.flatMap(({ controller }) => controller?.kind ?? []));
     if (!WORKLOADS.some(read) || !WORKLOADS.every((kind) => read(kind) || !owners.has(kind)))
       unread.push("workloads");
@@ -186,7 +190,10 @@ export class KubernetesObjects {
     );
   }
 
-  /** Every Service with a selector has a slice, be it an empty one: where none is here, it was not saved, or is yet to be made. */
+  /**
+   * Every Service with a selector has an EndpointSlice. If it was not saved or does not exist yet, it is derived from the
+   * pods.
+   */
   #endpoints(
     services: readonly ServiceFacts[] | undefined,
     pods: readonly PodFacts[] | undefined,
@@ -194,9 +201,9 @@ export class KubernetesObjects {
     const slices = [...(this.#known.get("EndpointSlice")?.values() ?? [])] as unknown as V1EndpointSlice[];
     if (services === undefined || pods === undefined)
       return slices.length === 0 ? {} : { endpoints: slices.flatMap(endpointFacts) };
-    const told = new Set(slices.map(serviceOf));
-    const silent = services.filter(({ namespace, name }) => !told.has(`${namespace}/${name}`));
-    return { endpoints: [...slices.flatMap(endpointFacts), ...expectedEndpoints(silent, pods)] };
+    const withSlice = new Set(slices.map(serviceOf));
+    const withoutSlice = services.filter(({ namespace, name }) => !withSlice.has(`${namespace}/${name}`));
+    return { endpoints: [...slices.flatMap(endpointFacts), ...expectedEndpoints(withoutSlice, pods)] };
   }
 
   #of(kind: KnownKind): Map<string, Shaped> {
@@ -205,42 +212,42 @@ export class KubernetesObjects {
     return found;
   }
 
-  #addOne(kind: string, apiVersion: string, value: unknown, place: Place): void {
+  #addOne(kind: string, apiVersion: string, value: unknown, location: FileLocation): void {
     if (kind !== "Secret" && isObject(value)) {
       this.#raw.push({ kind, apiVersion, ...value });
-      this.#places.set(subjectOf(kind, value["metadata"]), place);
+      this.#locations.set(subjectOf(kind, value["metadata"]), location);
     }
     const known = knownKind(kind, apiVersion);
     if (known === null) return;
     const all = this.#of(known);
-    const object = checked<z.ZodType<Shaped>>(
+    const object = validated<z.ZodType<Shaped>>(
       SHAPES[known],
-      asToday(value, apiVersion),
-      place,
-      SOURCE,
+      asPolicyV1(value, apiVersion),
+      location,
+      FORMAT,
       this.#problems,
     );
     if (object === null) return;
     const { metadata } = object;
     const key = `${"namespace" in metadata ? metadata.namespace : ""}/${metadata.name}`;
     const before = all.get(key);
-    if (known === "PodDisruptionBudget" && metadata.uid === undefined && !isCounted(object))
+    if (known === "PodDisruptionBudget" && metadata.uid === undefined && !hasStatus(object))
       this.#proposed.add(key);
-    all.set(key, before === undefined ? object : joined(known, before, object));
+    all.set(key, before === undefined ? object : merged(known, before, object));
   }
 }
 
-/** What an API server answers in the place of objects. */
-function notAnObject({ kind, apiVersion, ...value }: RawObject & Json): string | null {
+/** Describes a Status or a Table, which an API server may return instead of objects. */
+function notAnObject({ kind, apiVersion, ...value }: RawObject & JsonObject): string | null {
   if (kind === "Status" && apiVersion === "v1")
-    return `is no object but an answer: "${typeof value["message"] === "string" ? value["message"] : ""}"`;
+    return `is a status message from the API server: "${typeof value["message"] === "string" ? value["message"] : ""}"`;
   return kind === "Table" && apiVersion.startsWith("meta.k8s.io/")
-    ? "is a table for people, which leaves most out"
+    ? "is a human-readable table, which omits most fields"
     : null;
 }
 
 /** An empty selector selected no pods before policy/v1, and selects all since (Kubernetes, deprecated API migration guide, v1.25). */
-function asToday(value: unknown, apiVersion: string): unknown {
+function asPolicyV1(value: unknown, apiVersion: string): unknown {
   if (apiVersion !== "policy/v1beta1" || !isObject(value) || !isObject(value["spec"])) return value;
   const { selector, ...spec } = value["spec"];
   const parts = isObject(selector) ? Object.values(selector) : [];
@@ -256,7 +263,7 @@ function knownKind(kind: string, apiVersion: string): KnownKind | null {
 }
 
 /** `kubectl create pdb --dry-run=client -o yaml` writes a status of zeros. */
-const isCounted = (object: Shaped): boolean =>
+const hasStatus = (object: Shaped): boolean =>
   "status" in object && Object.values(object.status ?? {}).some((value) => value !== 0);
 
 const uidOf = (value: unknown): string | undefined => {
@@ -265,21 +272,21 @@ const uidOf = (value: unknown): string | undefined => {
 };
 
 /**
- * The same object twice. What the cluster gave has a UID, a manifest has none: the manifest is what it shall become, and the
- * cluster's status is of the time before. Else the later file counts.
+ * Merges two versions of an object. A manifest, which has no UID, is applied on top of the live object, whose status is
+ * kept. Otherwise the later file wins.
  */
-function joined(kind: KnownKind, one: Shaped, other: Shaped): Shaped {
+function merged(kind: KnownKind, one: Shaped, other: Shaped): Shaped {
   const live = [one, other].filter(({ metadata }) => metadata.uid !== undefined);
-  const [was] = live;
-  if (was === undefined || live.length === 2) return other;
-  const becomes = was === one ? other : one;
-  // Of a budget nothing stays that the manifest does not have: its rule is one of two fields.
-  const kept = kind === "PodDisruptionBudget" ? {} : specOf(was);
-  const generation = (was.metadata.generation ?? 0) + 1;
+  const [current] = live;
+  if (current === undefined || live.length === 2) return other;
+  const manifest = current === one ? other : one;
+  // A budget's spec is replaced, because minAvailable and maxUnavailable exclude each other.
+  const kept = kind === "PodDisruptionBudget" ? {} : specOf(current);
+  const generation = (current.metadata.generation ?? 0) + 1;
   return {
-    ...was,
-    metadata: { ...was.metadata, ...becomes.metadata, generation },
-    spec: { ...kept, ...specOf(becomes) },
+    ...current,
+    metadata: { ...current.metadata, ...manifest.metadata, generation },
+    spec: { ...kept, ...specOf(manifest) },
   };
 }
 

@@ -1,17 +1,17 @@
-/** The lines of places, for what is told. */
+/** Converts locations to line numbers for reports. */
 import { isCollection, isNode, parseAllDocuments, type Document } from "yaml";
 import { JsonMap } from "./offsets.ts";
-import type { GivenFile, Place } from "./place.ts";
+import type { InputFile, FileLocation } from "./location.ts";
 
 export class Lines {
   readonly #files: ReadonlyMap<string, FileLines>;
 
-  constructor(files: readonly GivenFile[]) {
+  constructor(files: readonly InputFile[]) {
     this.#files = new Map(files.map(({ name, text }) => [name, new FileLines(text)]));
   }
 
-  /** Counted from 1, as editors and SARIF do. Of what encloses it, where the last part of the path is not there. */
-  of({ file, start, path }: Place): number {
+  /** Counts from 1, as editors and SARIF do. If the path does not exist, returns the line of its closest ancestor. */
+  of({ file, start, path }: FileLocation): number {
     return this.#files.get(file)?.of(start, path) ?? 1;
   }
 }
@@ -45,7 +45,7 @@ class FileLines {
     return at;
   }
 
-  /** One more than the line ends before it. */
+  /** Counts the line ends before the offset, by binary search. */
   #lineAt(offset: number): number {
     this.#ends ??= lineEnds(this.#text);
     let [low, high] = [0, this.#ends.length];

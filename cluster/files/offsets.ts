@@ -1,9 +1,9 @@
-/** Where values are in JSON text, without parsing it again: a dump may have a hundred megabytes, and a thousand findings. */
+/** Finds values in JSON text without parsing it again. A dump may have a hundred megabytes and a thousand findings. */
 
 const BRACKETS = /["{}[\]]/g;
 const AFTER_SCALAR = /[\s,\]}]/g;
 
-/** The offset after the value that begins at `from`; the length of the text where it never ends. For well-formed text. */
+/** The offset after the value that starts at `from`, or the text's length if the value never ends. Assumes well-formed text. */
 export function valueEnd(text: string, from: number): number {
   const first = text[from];
   if (first === '"') return stringEnd(text, from);
@@ -28,17 +28,17 @@ export function skipSpace(text: string, from: number): number {
   return at;
 }
 
-/** Offsets and lines of one JSON text. What was gone through once is remembered. */
+/** Finds offsets in one JSON text, and caches the lists that it has scanned. */
 export class JsonMap {
   readonly #text: string;
-  /** By the offset of a list: those of its elements. */
+  /** The offsets of each list's elements, by the list's offset. */
   readonly #elements = new Map<number, readonly number[]>();
 
   constructor(text: string) {
     this.#text = text;
   }
 
-  /** Where the value is that `path` leads to from the one at `start`; of the last part of the path that is there. */
+  /** The offset of `path` within the value at `start`, or of its closest existing ancestor. */
   offsetOf(start: number, path: readonly (string | number)[]): number {
     let at = skipSpace(this.#text, start);
     for (const part of path) {
@@ -81,10 +81,10 @@ export class JsonMap {
   }
 }
 
-/** The end of the text where there is none. */
-function next(what: RegExp, text: string, from: number): number {
-  what.lastIndex = from;
-  return what.exec(text)?.index ?? text.length;
+/** The offset of the next match, or the text's length if there is none. */
+function next(pattern: RegExp, text: string, from: number): number {
+  pattern.lastIndex = from;
+  return pattern.exec(text)?.index ?? text.length;
 }
 
 function stringEnd(text: string, open: number): number {

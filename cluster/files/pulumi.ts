@@ -1,14 +1,24 @@
-/** What a stack is about to do, from `pulumi preview --json`; and its config file, as the engine hands it to the program. */
+/** Reads `pulumi preview --json`, `pulumi stack export`, and a stack's config file as the engine passes it to the program. */
 import { z } from "zod";
 import type { World } from "../../analysis/world.ts";
-import { Exported, nameOf, stateOf, type StackState } from "../../analysis/recovery/state.ts";
-import { checked, fileProblem, isObject, type Source } from "./check.ts";
+import { Exported, stateOf, type StackState } from "../../analysis/recovery/state.ts";
+import { defineRule } from "../../analysis/finding.ts";
+import { isObject } from "../../analysis/support/json.ts";
+import { nameInUrn } from "../../analysis/support/urn.ts";
+import { validated, fileProblem, type Format } from "./validate.ts";
 import type { Document } from "./documents.ts";
-import { inside, type Located, type Place } from "./place.ts";
+import { inside, type Located, type FileLocation } from "./location.ts";
 
-const PREVIEW: Source = {
-  rule: "the output of `pulumi preview --json`",
-  repair: "save it again, and what it prints for people elsewhere: pulumi preview --json > preview.json",
+const PREVIEW_FAILED = defineRule({
+  code: "PREVIEW-FAILED",
+  severity: "refuse",
+  rule: "a preview must succeed, because a failed one omits the steps that it did not reach",
+  repair: "fix the reported error and run the preview again",
+});
+
+const PREVIEW: Format = {
+  rule: "the file must be the output of `pulumi preview --json`",
+  repair: "save it again without its standard error: pulumi preview --json > preview.json",
 };
 
 const Resource = z.object({
@@ -22,7 +32,7 @@ const Resource = z.object({
   provider: z.string().default(""),
 });
 const Preview = z.object({
-  /** Left out where there is none. Source: pulumi, sdk/go/common/display/json.go. */
+  /** Absent if there are no steps. Source: pulumi, sdk/go/common/display/json.go. */
   steps: z
     .array(
       z.object({
@@ -39,24 +49,19 @@ const Preview = z.object({
     .default([]),
 });
 
-/** Null: it is none. */
+/** Returns null if the document is not a preview. */
 export function plannedUpdate(
-  { place, value }: Document,
+  { location, value }: Document,
   problems: Located[],
 ): Required<Pick<World, "resources" | "steps">> | null {
   if (!isObject(value) || !(Array.isArray(value["steps"]) || typeof value["duration"] === "number"))
     return null;
-  const preview = checked(Preview, value, place, PREVIEW, problems);
+  const preview = validated(Preview, value, location, PREVIEW, problems);
   const errors = (preview?.diagnostics ?? []).filter(({ severity }) => severity === "error");
-  for (const { message } of errors) {
-    problems.push({
-      ...fileProblem(place, `is of a preview that failed: ${message.trim()}`, {
-        rule: "what a preview did not get to is not known",
-        repair: "mend what the message names, and preview again",
-      }),
-      code: "PREVIEW-FAILED",
-    });
-  }
+  for (const { message } of errors)
+    problems.push(
+      fileProblem(PREVIEW_FAILED, location, `comes from a preview that failed: ${message.trim()}`),
+    );
   const steps = (preview?.steps ?? []).flatMap(({ op, urn, oldState, newState, diffReasons }) => {
     const state = newState ?? oldState;
     return state === undefined ? [] : [{ op, urn, state, oldState, newState, diffReasons }];
@@ -66,7 +71,7 @@ export function plannedUpdate(
       type === "pulumi:providers:aws" ? [[urn, inputs["region"]]] : [],
     ),
   );
-  // Since @pulumi/aws 7 each resource has its region itself; those of IAM have none.
+  // Since @pulumi/aws 7, every resource outside IAM has its own region.
   const regionOf = ({ type, provider }: z.output<typeof Resource>): object => {
     const region = regions.get(provider.slice(0, provider.lastIndexOf("::")));
     return region === undefined || !type.startsWith("aws:") || type.startsWith("aws:iam/") ? {} : { region };
@@ -75,7 +80,7 @@ export function plannedUpdate(
     resources: steps.map(({ op, urn, state, oldState }) => ({
       urn,
       type: state.type,
-      name: nameOf(urn),
+      name: nameInUrn(urn),
       op,
       inputs: { ...regionOf(state), ...state.inputs },
       ...(oldState === undefined ? {} : { was: oldState.inputs }),
@@ -92,26 +97,29 @@ export function plannedUpdate(
   };
 }
 
-const EXPORT: Source = {
-  rule: "the output of `pulumi stack export`",
+const EXPORT: Format = {
+  rule: "the file must be the output of `pulumi stack export`",
   repair: "save it again: pulumi stack export > state.json",
 };
 
 export interface ExportedStack {
-  /** Null where it has no resource yet that would say it. */
+  /** The name comes from a URN, so it is null if the stack has no resources. */
   readonly name: string | null;
   readonly state: StackState;
 }
 
-/** A backend of one's own has the same under other keys: `.pulumi/stacks/PROJECT/STACK.json`. */
+/** A self-managed backend stores the same data under other keys, in `.pulumi/stacks/PROJECT/STACK.json`. */
 function fromBackend(value: unknown): unknown {
   if (!isObject(value) || !isObject(value["checkpoint"])) return value;
   const { version, checkpoint } = value;
   return { version, ...(isObject(checkpoint["latest"]) ? { deployment: checkpoint["latest"] } : {}) };
 }
 
-/** Null: it is none. */
-export function exportedStack({ place, value: given }: Document, problems: Located[]): ExportedStack | null {
+/** Returns null if the document is not a stack's state. */
+export function exportedStack(
+  { location, value: given }: Document,
+  problems: Located[],
+): ExportedStack | null {
   const value = fromBackend(given);
   if (
     !isObject(value) ||
@@ -121,8 +129,8 @@ export function exportedStack({ place, value: given }: Document, problems: Locat
     )
   )
     return null;
-  // A stack that was never updated has a null there, which is left out by now.
-  const exported = checked(Exported, { deployment: null, ...value }, place, EXPORT, problems);
+  // A new stack has `deployment: null`, and nulls have been removed.
+  const exported = validated(Exported, { deployment: null, ...value }, location, EXPORT, problems);
   if (exported === null) return { name: null, state: { resources: [], creates: [] } };
   const state = stateOf(exported);
   const urn = state.resources[0]?.urn ?? state.creates[0]?.urn;
@@ -130,29 +138,29 @@ export function exportedStack({ place, value: given }: Document, problems: Locat
 }
 
 export interface StackSettings {
-  /** `namespace:key` to text, or `key` alone where it is the project's; objects and lists as JSON. */
+  /** Values by `namespace:key`, or by `key` in the project's namespace. Objects and lists are JSON strings. */
   readonly values: Readonly<Record<string, string>>;
-  /** Keys of what is encrypted. */
+  /** The keys of encrypted values. */
   readonly secrets: readonly string[];
-  /** It names environments (Pulumi ESC), which may have settings too: what is missing here may be there. */
-  readonly hasMore: boolean;
+  /** The file imports Pulumi ESC environments, which may supply the settings that it lacks. */
+  readonly hasEnvironments: boolean;
 }
 
-/** One without a setting has nothing else to be known by. */
+/** A stack file without settings can be recognised only by its name. */
 const STACK_FILE = /(^|[\\/])Pulumi\.[^\\/]+\.ya?ml$/;
 
-/** Null: it is no `Pulumi.STACK.yaml`. */
-export function stackSettings({ place, value }: Document): StackSettings | null {
+/** Returns null if the document is not a `Pulumi.STACK.yaml`. */
+export function stackSettings({ location, value }: Document): StackSettings | null {
   if (!isObject(value)) return null;
   const { config = {}, environment } = value;
   const entries = isObject(config) ? Object.entries(config) : [];
-  if (!STACK_FILE.test(place.file) && !entries.some(([key]) => key.includes(":"))) return null;
+  if (!STACK_FILE.test(location.file) && !entries.some(([key]) => key.includes(":"))) return null;
   return {
     values: Object.fromEntries(
       entries.map(([key, one]) => [key, typeof one === "string" ? one : JSON.stringify(one)]),
     ),
     secrets: entries.filter(([, one]) => hasSecret(one)).map(([key]) => key),
-    hasMore: Array.isArray(environment) ? environment.length > 0 : isObject(environment),
+    hasEnvironments: Array.isArray(environment) ? environment.length > 0 : isObject(environment),
   };
 }
 
@@ -163,8 +171,12 @@ const hasSecret = (value: unknown): boolean =>
       ((Object.keys(value).length === 1 && typeof value["secure"] === "string") ||
         Object.values(value).some(hasSecret));
 
-/** `cluster-migration:vpc.pools[2].name`, as findings name a setting. */
-export function placeOfSetting(subject: string, { values }: StackSettings, config: Place): Place | null {
+/** Locates the setting in a finding's subject, such as `cluster-migration:vpc.pools[2].name`. */
+export function locationOfSetting(
+  subject: string,
+  { values }: StackSettings,
+  config: FileLocation,
+): FileLocation | null {
   const [full] = /^[\w-]+:[\w-]+/.exec(subject) ?? [];
   if (full === undefined) return null;
   const short = full.slice(full.indexOf(":") + 1);

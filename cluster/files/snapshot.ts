@@ -1,6 +1,6 @@
-/** An etcd snapshot by the evidence of the command that took and verified it. */
+/** Reads the facts about an etcd snapshot from the evidence of the command that took and verified it. */
 import { z } from "zod";
-import type { SnapshotFacts } from "../../analysis/etcd/snapshot.ts";
+import type { SnapshotFacts } from "../../analysis/etcd/facts.ts";
 import type { Document } from "./documents.ts";
 
 const Evidence = z.object({
@@ -21,7 +21,7 @@ const Evidence = z.object({
   }),
 });
 
-/** Null: it is none. */
+/** Returns null if the document is not such evidence. */
 export function snapshotEvidence({ value }: Document): SnapshotFacts | null {
   const parsed = Evidence.safeParse(value);
   if (!parsed.success) return null;

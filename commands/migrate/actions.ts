@@ -1,40 +1,40 @@
-/** The actions that `migrate check` judges, and their options: made from the schemas of the questions, so that none is left out. */
+/** The actions of `migrate check`. Their options are derived from the questions' schemas, so none can be forgotten. */
 import { z } from "zod";
 import { Question, type Action } from "../../analysis/check/index.ts";
 import { nearest } from "../../analysis/support/suggest.ts";
 
-/** Two more, which are about a stack's config. */
+/** The actions that judge a stack's config. */
 export const CONFIG_ACTIONS = {
-  config: "the settings of Pulumi.STACK.yaml alone",
-  stage: "entering the stage that Pulumi.STACK.yaml names: its gate, as the preview tells it",
+  config: "validate only the settings in Pulumi.STACK.yaml",
+  stage: "enter the stage that Pulumi.STACK.yaml names; reports its gate as a preview does",
 } as const;
 
 export const ACTIONS: Readonly<Record<Action, string>> = {
-  drain: "these nodes are emptied through the eviction API",
-  "end-nodes": "the instances behind these nodes are ended",
-  "delete-claims": "these PersistentVolumeClaims (namespace/name) are deleted",
-  "recreate-claims": "these claims are made again, to have their old data",
-  upgrade: "the control plane goes to this version",
-  "join-pools": "nodes of new pools join, with these kubelets",
-  "add-members": "members are added to etcd, in one step",
-  "promote-member": "a learner becomes a voter",
-  "leave-member": "a member leaves etcd for good",
-  "move-member": "a member is down for a while, and goes on elsewhere with its data",
-  "reset-member": "a member's machine is wiped",
-  "rely-on-snapshot": "an etcd snapshot is to be the way back",
-  "replace-endpoint": "clients are to find the API server under another URL",
-  "connect-vpcs": "two VPCs are connected, with the ranges of Pulumi.STACK.yaml",
-  apply: "`pulumi up` does what `pulumi preview --json` has shown",
+  drain: "empty these nodes through the eviction API",
+  "end-nodes": "terminate the instances of these nodes",
+  "delete-claims": "delete these PersistentVolumeClaims (namespace/name)",
+  "recreate-claims": "recreate these claims so that they get their old data back",
+  upgrade: "upgrade the control plane to this version",
+  "join-pools": "add node pools with these kubelet versions",
+  "add-members": "add these members to etcd in one step",
+  "promote-member": "promote an etcd learner to a voter",
+  "leave-member": "remove a member from etcd permanently",
+  "move-member": "stop an etcd member and restart it on another machine with its data",
+  "reset-member": "wipe the machine of an etcd member",
+  "rely-on-snapshot": "rely on an etcd snapshot as the way back",
+  "replace-endpoint": "switch clients to a new URL of the API server",
+  "connect-vpcs": "connect two VPCs with the CIDRs in Pulumi.STACK.yaml",
+  apply: "run `pulumi up` with the steps that `pulumi preview --json` showed",
 };
 
 interface Option {
-  /** As in the schema. */
+  /** The key in the question's schema. */
   readonly key: string;
   readonly flag: string;
   readonly kind: "flag" | "list" | "number" | "pairs" | "text";
-  /** Of pairs: what stands before the `=` and after it. */
+  /** For pairs: the keys for the values before and after the `=`. */
   readonly parts: readonly string[];
-  readonly needed: boolean;
+  readonly required: boolean;
 }
 
 export const isAction = (name: string): name is Action => Object.hasOwn(ACTIONS, name);
@@ -49,7 +49,7 @@ export function optionsOf(action: Action): readonly Option[] {
     if (key === "action") return [];
     const flag = key.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
     const [kind, parts] = formOf(value);
-    return [{ key, flag, kind, parts, needed: !value.safeParse(undefined).success }];
+    return [{ key, flag, kind, parts, required: !value.safeParse(undefined).success }];
   });
 }
 
@@ -72,15 +72,15 @@ const VALUES: Readonly<Record<Option["kind"], string>> = {
 };
 
 export function usageOf(action: Action): string {
-  const options = optionsOf(action).map(({ flag, kind, parts, needed }) => {
+  const options = optionsOf(action).map(({ flag, kind, parts, required }) => {
     const value = kind === "pairs" ? ` ${parts.join("=").toUpperCase()}[,…]` : VALUES[kind];
     const text = kind === "flag" ? `--[no-]${flag}` : `--${flag}${value}`;
-    return needed ? text : `[${text}]`;
+    return required ? text : `[${text}]`;
   });
   return [action, ...options].join(" ");
 }
 
-export type Asked =
+export type ParsedQuestion =
   | { readonly ok: true; readonly question: Question }
   | { readonly ok: false; readonly problems: readonly string[] };
 
@@ -88,7 +88,7 @@ export type Asked =
 export function questionOf(
   action: Action,
   given: Readonly<Record<string, string | boolean | string[] | undefined>>,
-): Asked {
+): ParsedQuestion {
   const values: Record<string, unknown> = { action };
   for (const option of optionsOf(action)) {
     const value = given[option.flag];
@@ -101,19 +101,19 @@ export function questionOf(
     if (option === undefined) return `--${String(path[0])}: ${message}`;
     const value = given[option.flag];
     return value === undefined || String(value) === ""
-      ? `--${option.flag} is needed`
-      : `--${option.flag}: '${String(value)}' is not ${wantedOf(option)}`;
+      ? `--${option.flag} is required`
+      : `--${option.flag}: '${String(value)}' is not ${expectedForm(option)}`;
   });
   return { ok: false, problems: [...new Set(problems)] };
 }
 
-function wantedOf({ kind, parts }: Option): string {
+function expectedForm({ kind, parts }: Option): string {
   if (kind === "pairs") return `written as ${parts.join("=").toUpperCase()}`;
   return kind === "number"
-    ? "a number that makes sense here"
+    ? "a number in the allowed range"
     : kind === "list"
       ? "a list of names"
-      : "a text";
+      : "a string";
 }
 
 function valueOf({ kind, parts }: Option, value: string | boolean | string[]): unknown {

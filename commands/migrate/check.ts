@@ -1,40 +1,48 @@
-/** Answers one question from files: what is wrong with them first, since nothing can be judged by half a picture. */
+/** Answers one question from files. If the files have errors, it reports only those. */
 import { answer, type Question } from "../../analysis/check/index.ts";
 import type { AwsFacts } from "../../analysis/aws.ts";
 import type { World } from "../../analysis/world.ts";
-import { blocks, type Finding } from "../../analysis/finding.ts";
+import { blocks, defineRule, type Finding } from "../../analysis/finding.ts";
 import { openCreateFindings } from "../../analysis/recovery/pending.ts";
 import { CLUSTER_TAG } from "../../analysis/vpc/select.ts";
 import { readFiles, type ReadFiles } from "../../cluster/files/index.ts";
 import { Lines } from "../../cluster/files/lines.ts";
-import type { GivenFile, Located, Place } from "../../cluster/files/place.ts";
+import type { InputFile, Located, FileLocation } from "../../cluster/files/location.ts";
 import {
   parseStackConfig,
   type ParsedConfig,
   type StackConfig,
   type VpcStackConfig,
 } from "../../config/stack.ts";
-import type { SnapshotFacts } from "../../analysis/etcd/snapshot.ts";
-import type { Report, Told } from "./report.ts";
+import type { SnapshotFacts } from "../../analysis/etcd/facts.ts";
+import { stageDeletes } from "../../plans/outline.ts";
+import type { Report, ReportedFinding } from "./report.ts";
 
-/** What the program itself tells of a stage. */
+const FILE_MISSING = defineRule({
+  code: "FILE-MISSING",
+  severity: "refuse",
+  rule: "`check stage` and `check config` need the stack's config file",
+  repair: "add the config file, such as Pulumi.prod.yaml",
+});
+
+/** The program's report on a stage. */
 export interface StageAnswer {
   readonly lines: readonly string[];
   readonly findings: readonly Finding[];
   readonly undecided: readonly Finding[];
 }
 
-export interface Check {
-  readonly files: readonly GivenFile[];
+export interface CheckRequest {
+  readonly files: readonly InputFile[];
   readonly snapshot?: SnapshotFacts | undefined;
-  /** A kind of Kubernetes object that is in no file is not in the cluster either. */
+  /** Treats a Kubernetes kind that is in no file as absent from the cluster. */
   readonly complete: boolean;
   /** ISO 8601. */
   readonly now: string;
   readonly ask: Question | "config" | "stage";
-  /** In the place of the one that the config names. */
+  /** Overrides the stage in the config. */
   readonly stage?: string | undefined;
-  /** Without a world: whether there is such a stage, and what is wrong with the settings. */
+  /** Without a world, it validates only the stage's name and the settings. */
   readonly askStage: (config: StackConfig, world: World | null) => Promise<StageAnswer>;
 }
 
@@ -48,19 +56,19 @@ export async function check({
   complete,
   now,
   snapshot,
-}: Check): Promise<Report> {
+}: CheckRequest): Promise<Report> {
   const read = readFiles(files, { complete, now, ...(snapshot === undefined ? {} : { snapshot }) });
   const positions = new Lines(files);
   const asked = typeof ask === "string" ? ask : ask.action;
   const parsed = configIn(read, stage);
   const problems = parsed?.ok === false ? parsed.problems : [];
-  const elsewhere = problems.filter(
-    ({ code }) => code === "CONFIG-MISSING" && read.settings?.hasMore === true,
+  const maybeInEnvironment = problems.filter(
+    ({ code }) => code === "CONFIG-MISSING" && read.settings?.hasEnvironments === true,
   );
-  const wrong: readonly Finding[] = [
+  const inputProblems: readonly Finding[] = [
     ...read.problems,
-    ...problems.filter((problem) => !elsewhere.includes(problem)),
-    // One of the files that cannot be read may be it.
+    ...problems.filter((problem) => !maybeInEnvironment.includes(problem)),
+    // An unreadable file may be the config.
     ...(parsed === null && typeof ask === "string" && !read.problems.some(blocks) ? [NO_CONFIG] : []),
   ];
   const report = (
@@ -70,25 +78,27 @@ export async function check({
   ): Report => ({
     asked,
     lines,
-    findings: once([...wrong, ...findings].map((finding) => told(finding, read, positions))),
-    undecided: [...elsewhere.map(({ subject }) => inEnvironment(subject)), ...undecided],
+    findings: distinct(
+      [...inputProblems, ...findings].map((finding) => withFileAndLine(finding, read, positions)),
+    ),
+    undecided: [...maybeInEnvironment.map(({ subject }) => inEnvironment(subject)), ...undecided],
   });
   const config = parsed?.ok === true ? parsed.config : null;
-  if (wrong.some(blocks)) return report([], []);
-  // Whoever goes on with the stack has to know.
-  const open =
+  if (inputProblems.some(blocks)) return report([], []);
+  // Pending creates affect the actions that update the stack.
+  const pending =
     read.stack === null || (asked !== "stage" && asked !== "apply")
       ? []
       : openCreateFindings(read.stack.state, read.stack.name ?? "STACK");
   if (typeof ask === "object") {
-    const { findings, undecided } = answer(withConfig(read.world, config), ask);
-    return report([...open, ...findings], undecided);
+    const { findings, undecided } = answer(withConfig(read.world, config), ask, stageDeletes);
+    return report([...pending, ...findings], undecided);
   }
   if (config === null) return report([], []);
   if (ask === "config") return report((await askStage(config, null)).findings, []);
   const { lines, findings, undecided } = await askStage(config, withConfig(read.world, config));
   return report(
-    [...open, ...findings],
+    [...pending, ...findings],
     undecided.map(({ subject, repair }) => ({ check: subject, missing: [repair] })),
     lines,
   );
@@ -103,7 +113,7 @@ function configIn({ settings }: ReadFiles, stage: string | undefined): ParsedCon
   return parseStackConfig({ ...Object.fromEntries(values), ...asked }, PROJECT, settings.secrets.map(full));
 }
 
-/** What the config knows of the world; and of what AWS has, no more than the program would read. */
+/** Adds the configured CIDRs, and limits the AWS facts to the resources that the program would read. */
 function withConfig(world: World, config: StackConfig | null): World {
   if (config?.plan !== "vpc") return world;
   return {
@@ -113,9 +123,12 @@ function withConfig(world: World, config: StackConfig | null): World {
   };
 }
 
-function ofCluster(aws: AwsFacts, { old: from, new: to, clusterTag, dns }: VpcStackConfig["vpc"]): AwsFacts {
-  const vpcs = aws.vpcs.filter(({ name }) => name === from.name || name === to.name);
-  // Without them nobody knows where anything is.
+function ofCluster(
+  aws: AwsFacts,
+  { old: oldVpc, new: newVpc, clusterTag, dns }: VpcStackConfig["vpc"],
+): AwsFacts {
+  const vpcs = aws.vpcs.filter(({ name }) => name === oldVpc.name || name === newVpc.name);
+  // Without the list of VPCs, resources cannot be filtered by VPC.
   const ids = aws.unread?.includes("vpcs") === true ? null : new Set(vpcs.map(({ id }) => id));
   const inside = ({ vpcId }: { readonly vpcId: string }): boolean => ids?.has(vpcId) ?? true;
   return {
@@ -139,22 +152,15 @@ function ofCluster(aws: AwsFacts, { old: from, new: to, clusterTag, dns }: VpcSt
 const inEnvironment = (setting: string): Report["undecided"][number] => ({
   check: setting,
   missing: [
-    "it is not in the stack's file, but may be in an environment that the file names; a preview has it, and judges it",
+    "it is not in the stack's file, but may be in an environment that the file imports; a preview reads and validates it",
   ],
 });
 
-const NO_CONFIG: Finding = {
-  code: "FILE-MISSING",
-  severity: "refuse",
-  subject: "Pulumi.STACK.yaml",
-  message: "is not among the files",
-  rule: "a stage, and settings, are judged by the stack's config",
-  repair: "name the config file too, such as Pulumi.prod.yaml",
-};
+const NO_CONFIG = FILE_MISSING("Pulumi.STACK.yaml", "is not among the files");
 
-function told(finding: Finding, { placeOf }: ReadFiles, positions: Lines): Told {
+function withFileAndLine(finding: Finding, { locationOf }: ReadFiles, positions: Lines): ReportedFinding {
   const { code, severity, subject, message, rule, repair } = finding;
-  const place: Place | null = isLocated(finding) ? finding.place : placeOf(subject);
+  const location: FileLocation | null = isLocated(finding) ? finding.location : locationOf(subject);
   return {
     code,
     severity,
@@ -162,14 +168,14 @@ function told(finding: Finding, { placeOf }: ReadFiles, positions: Lines): Told 
     message,
     rule,
     repair,
-    file: place?.file ?? null,
-    line: place === null ? null : positions.of(place),
+    file: location?.file ?? null,
+    line: location === null ? null : positions.of(location),
   };
 }
 
-/** Two requirements of a gate may find the same. */
-const once = (findings: readonly Told[]): Told[] => [
+/** Two requirements of a gate may raise the same finding. */
+const distinct = (findings: readonly ReportedFinding[]): ReportedFinding[] => [
   ...new Map(findings.map((finding) => [JSON.stringify(finding), finding])).values(),
 ];
 
-const isLocated = (finding: Finding): finding is Located => "place" in finding;
+const isLocated = (finding: Finding): finding is Located => "location" in finding;

@@ -1,24 +1,24 @@
-/** Reads what the command line names: files, whole folders, the standard input. */
+/** Reads the inputs on the command line: files, folders and standard input. */
 import { open, readdir, readFile, stat } from "node:fs/promises";
 import path from "node:path";
 import { text } from "node:stream/consumers";
-import type { SnapshotFacts } from "../../analysis/etcd/snapshot.ts";
-import type { GivenFile } from "../../cluster/files/place.ts";
+import type { SnapshotFacts } from "../../analysis/etcd/facts.ts";
+import type { InputFile } from "../../cluster/files/location.ts";
 import { lookAtSnapshot } from "./snapshot-file.ts";
 
 export interface OnDisk {
-  readonly files: readonly GivenFile[];
-  /** Of a file that is an etcd snapshot itself. */
+  readonly files: readonly InputFile[];
+  /** Set if one of the files is an etcd snapshot. */
   readonly snapshot: SnapshotFacts | undefined;
-  /** What could not be read, one line each. */
+  /** One line for each input that could not be read. */
   readonly problems: readonly string[];
 }
 
-/** In a folder; everything else in it is somebody else's. */
+/** Other files in a folder are ignored. */
 const READ_IN_FOLDERS = /\.(json|ya?ml|pem|crt|db)$/i;
 
 export async function readFromDisk(names: readonly string[]): Promise<OnDisk> {
-  const files: GivenFile[] = [];
+  const files: InputFile[] = [];
   const problems: string[] = [];
   let snapshot: SnapshotFacts | undefined;
   for (const name of names) {
@@ -30,7 +30,7 @@ export async function readFromDisk(names: readonly string[]): Promise<OnDisk> {
           files.push({ name: file === "-" ? "standard input" : file, text: await textOf(file) });
         else
           problems.push(
-            `'${file}' is neither text (UTF-8, or UTF-16 with its mark) nor an etcd snapshot: unpack it, or leave it out`,
+            `'${file}' is neither text (UTF-8, or UTF-16 with a byte order mark) nor an etcd snapshot: unpack it, or leave it out`,
           );
       }
     } catch (error) {
@@ -62,17 +62,17 @@ async function textOf(file: string): Promise<string> {
   if (file === "-") return await text(process.stdin);
   const bytes = await readFile(file);
   const encoding = UTF_16.find(([first, second]) => bytes[0] === first && bytes[1] === second)?.[2];
-  // Takes a mark of UTF-8 away too.
+  // TextDecoder also strips a UTF-8 byte order mark.
   return new TextDecoder(encoding ?? "utf-8").decode(bytes);
 }
 
-/** Of the first page of etcd's data, after the page's own head. Source: bbolt, internal/common. */
+/** The magic number after the header of the database's first page. Source: bbolt, internal/common. */
 const BBOLT = { magic: 0xed0cdaed, at: 16 };
-/** One that is packed, cut short or damaged is to be judged too. */
+/** A compressed, truncated or damaged snapshot is recognised by its name, so that it is judged too. */
 const NAMED_AS_SNAPSHOT = /snapshot|\.db\b|\.part$|(^|[\\/])db$/i;
 
 async function kindOf(file: string): Promise<"binary" | "snapshot" | "text"> {
-  // A pipe, as `<(kubectl version -o json)` gives one, can be read once only.
+  // A pipe, such as `<(kubectl version -o json)`, can be read only once.
   if (!(await stat(file)).isFile()) return "text";
   const handle = await open(file);
   try {

@@ -1,4 +1,4 @@
-/** `migrate --help`, which is also what docs/check.md shows. */
+/** The text of `migrate --help`. */
 import { ACTIONS, CONFIG_ACTIONS, isAction, usageOf } from "./actions.ts";
 
 const actions = Object.entries({ ...ACTIONS, ...CONFIG_ACTIONS }).flatMap(([name, does]) => [
@@ -6,33 +6,34 @@ const actions = Object.entries({ ...ACTIONS, ...CONFIG_ACTIONS }).flatMap(([name
   `      ${does}`,
 ]);
 
-export const HELP = `migrate check: what speaks against a step, judged from files, without access to the cluster. Changes nothing.
+export const HELP = `migrate check: checks whether an action is safe, from files and without access to the cluster. It changes nothing.
 
   node commands/migrate/main.ts check ACTION [OPTIONS] FILE…
 
-Actions, and what they need to know:
+Actions and their options:
 ${actions.join("\n")}
 
-Options of all actions:
-  --complete     a kind of Kubernetes object that no file has is not in the cluster either: for a dump of everything
-  --partial      what cannot be decided from these files is told, and is no failure
-  --json FILE    writes the findings as JSON too; - is the standard output, in the place of the table
-  --sarif FILE   the same as SARIF 2.1.0, for annotations in code review
+Options for all actions:
+  --complete     the files are a full dump: a Kubernetes kind that is in no file counts as absent from the cluster
+  --partial      report checks that these files cannot decide, but do not fail because of them
+  --json FILE    also write the findings as JSON; - writes to standard output instead of the table
+  --sarif FILE   like --json, but in SARIF 2.1.0, for annotations in code review
 
-FILE is a file, a folder (its files, not its folders) or - for the standard input. What it is, is seen by what is in it:
-  kubectl get KIND… -A -o json     one kind or many; also YAML, manifests, and the API's own lists
+FILE is a file, a folder (without its subfolders), or - for standard input. The format is detected from the content:
+  kubectl get KIND… -A -o json     one kind or many; also YAML, manifests, and raw API lists
   kubectl version -o json
   etcdctl member list -w json, endpoint status --cluster -w json, endpoint health --cluster -w json
   an etcd snapshot, and the evidence of the command that took it (out/evidence/STAGE/snapshot-….json)
   aws ec2, autoscaling, elbv2 describe-… and aws route53 list-… --output json
-  aws elbv2 describe-target-health with the target group's name in the file's, list-resource-record-sets with the zone's id
+  aws elbv2 describe-target-health (put the target group's name in the file name)
+  aws route53 list-resource-record-sets (put the zone's id in the file name)
   pulumi preview --json; pulumi stack export
   openssl s_client -connect HOST:6443 </dev/null     the names in an API server's certificate
   Pulumi.STACK.yaml
-A manifest beside a dump of the cluster is taken as the change: the cluster's object gets its settings and keeps its status.
+A manifest given with a dump is treated as a planned change: the dumped object gets its settings and keeps its status.
 
 Examples:
-  # A dump of everything but secrets and events, and what speaks against draining two nodes
+  # Dump everything except Secrets and events, then check a drain of two nodes
   kubectl get "$(kubectl api-resources --verbs=list -o name | grep -vE '^(secrets|events)' | paste -sd, -)" -A -o json > cluster.json
   kubectl version -o json > version.json
   node commands/migrate/main.ts check drain --nodes old-1,old-2 --complete cluster.json version.json
@@ -42,11 +43,11 @@ Examples:
   etcdctl endpoint health --cluster -w json > health.json
   node commands/migrate/main.ts check leave-member --member srv-old members.json health.json
 
-  # In CI: the settings of a stack, with annotations
+  # In CI: validate a stack's settings, with annotations
   node commands/migrate/main.ts check config --sarif config.sarif Pulumi.prod.yaml
 
-  # The gate of the stage that the config names, by a folder of dumps
+  # Judge the gate of the configured stage from a folder of dumps
   node commands/migrate/main.ts check stage --complete Pulumi.prod.yaml dumps/
 
-Exit status 0: nothing speaks against it. 1: something does (refuse, hold), or it is not decided. 2: wrong options, or a file that cannot be read.
+Exit status 0: passed. 1: refused, on hold, or not decided. 2: wrong options, or a file cannot be read.
 `;

@@ -1,22 +1,23 @@
 #!/usr/bin/env node
-/** `migrate`: what a reviewer or CI asks without access to the cluster. */
+/** The `migrate` command, for reviewers and CI without access to the cluster. */
 import path from "node:path";
 import { parseArgs, type ParseArgsOptionsConfig } from "node:util";
 import type { World } from "../../analysis/world.ts";
 import { didYouMean } from "../../analysis/support/suggest.ts";
+import { errorText } from "../../analysis/support/text.ts";
 import type { StackConfig } from "../../config/stack.ts";
 import { writeWhole } from "../runtime/files.ts";
 import { runProcess } from "../../cluster/process.ts";
 import { stopSignal } from "../runtime/stop.ts";
 import { CONFIG_ACTIONS, isAction, nearestAction, optionsOf, questionOf } from "./actions.ts";
-import { check, type Check, type StageAnswer } from "./check.ts";
+import { check, type CheckRequest, type StageAnswer } from "./check.ts";
 import { readFromDisk } from "./files.ts";
 import { HELP } from "./help.ts";
 import { asJson, asTable, verdictOf, type Report } from "./report.ts";
 import { asSarif } from "./sarif.ts";
 
-/** What was typed cannot be carried out; each problem is one line. */
-class Misuse extends Error {}
+/** The command line is invalid. The message has one line for each problem. */
+class UsageError extends Error {}
 
 const COMMON = {
   complete: { type: "boolean", default: false },
@@ -26,11 +27,11 @@ const COMMON = {
   help: { type: "boolean", short: "h", default: false },
 } as const satisfies ParseArgsOptionsConfig;
 
-/** Of `stage`: in the place of the one that the config names. */
+/** The option of the action `stage` that overrides the stage in the config. */
 const STAGE_NAME = { flag: "name", kind: "text" } as const;
 
 interface Command {
-  readonly ask: Check["ask"];
+  readonly ask: CheckRequest["ask"];
   readonly stage: string | undefined;
   readonly files: readonly string[];
   readonly complete: boolean;
@@ -39,24 +40,24 @@ interface Command {
   readonly sarif: string | undefined;
 }
 
-/** @throws Misuse */
+/** @throws UsageError */
 function parse(args: readonly string[]): Command {
   const [action = "", ...rest] = args;
-  const ofConfig = Object.hasOwn(CONFIG_ACTIONS, action) ? (action as keyof typeof CONFIG_ACTIONS) : null;
-  if (ofConfig === null && !isAction(action)) {
+  const configAction = Object.hasOwn(CONFIG_ACTIONS, action) ? (action as keyof typeof CONFIG_ACTIONS) : null;
+  if (configAction === null && !isAction(action)) {
     const suggestion = nearestAction(action);
-    throw new Misuse(
-      `'${action}' is no action that can be checked${suggestion === null ? "" : `: did you mean '${suggestion}'?`}`,
+    throw new UsageError(
+      `'${action}' is not a known action${suggestion === null ? "" : `: did you mean '${suggestion}'?`}`,
     );
   }
-  const own = isAction(action) ? optionsOf(action) : ofConfig === "stage" ? [STAGE_NAME] : [];
+  const own = isAction(action) ? optionsOf(action) : configAction === "stage" ? [STAGE_NAME] : [];
   const options: ParseArgsOptionsConfig = {};
   for (const { flag, kind } of own)
     options[flag] =
       kind === "flag"
         ? { type: "boolean" }
         : { type: "string", multiple: kind === "list" || kind === "pairs" };
-  const { values, positionals } = parsed(Object.keys({ ...options, ...COMMON }), () =>
+  const { values, positionals } = withUsageErrors(Object.keys({ ...options, ...COMMON }), () =>
     parseArgs({
       args: rest,
       options: { ...options, ...COMMON },
@@ -68,12 +69,12 @@ function parse(args: readonly string[]): Command {
   const asked = isAction(action) ? questionOf(action, given) : null;
   const problems = [
     ...(asked?.ok === false ? asked.problems : []),
-    ...(positionals.length === 0 ? ["no file is given"] : []),
+    ...(positionals.length === 0 ? ["at least one file is required"] : []),
   ];
-  if (problems.length > 0) throw new Misuse(problems.join("\n"));
+  if (problems.length > 0) throw new UsageError(problems.join("\n"));
   const { complete, partial, json, sarif } = values;
   return {
-    ask: asked?.ok === true ? asked.question : (ofConfig ?? "config"),
+    ask: asked?.ok === true ? asked.question : (configAction ?? "config"),
     stage: typeof given["name"] === "string" ? given["name"] : undefined,
     files: positionals,
     complete,
@@ -83,18 +84,18 @@ function parse(args: readonly string[]): Command {
   };
 }
 
-function parsed<Values>(flags: readonly string[], parseThem: () => Values): Values {
+function withUsageErrors<Values>(flags: readonly string[], parseOptions: () => Values): Values {
   try {
-    return parseThem();
+    return parseOptions();
   } catch (error) {
-    const { message } = error as Error;
+    const message = errorText(error);
     const unknown = /^Unknown option '--([^']*)'/.exec(message)?.[1];
-    if (unknown === undefined) throw new Misuse(message);
-    throw new Misuse(`there is no option '--${unknown}' here${didYouMean(unknown, flags)}`);
+    if (unknown === undefined) throw new UsageError(message);
+    throw new UsageError(`this action has no option '--${unknown}'${didYouMean(unknown, flags)}`);
   }
 }
 
-/** Plans are not known here: the program itself says what it would tell. */
+/** Commands do not load plans, so a separate process previews the stage. */
 const OFFLINE = path.resolve(import.meta.dirname, "../../plans/offline.ts");
 const OFFLINE_SECONDS = 120;
 
@@ -105,13 +106,13 @@ async function askStage(config: StackConfig, world: World | null): Promise<Stage
     timeoutSeconds: OFFLINE_SECONDS,
     input: JSON.stringify({ config, world: asked }),
   });
-  if (code !== 0) throw new Error(`the program could not be asked (exit status ${code}):\n${stderr}`);
+  if (code !== 0) throw new Error(`the offline preview failed (exit status ${code}):\n${stderr}`);
   return JSON.parse(stdout) as StageAnswer;
 }
 
 async function main({ ask, stage, files, complete, partial, json, sarif }: Command): Promise<number> {
   const { problems, ...onDisk } = await readFromDisk(files);
-  if (problems.length > 0) throw new Misuse(problems.join("\n"));
+  if (problems.length > 0) throw new UsageError(problems.join("\n"));
   const report = await check({
     ...onDisk,
     ask,
@@ -142,11 +143,12 @@ async function run([command, ...args]: readonly string[]): Promise<number> {
     return command === undefined ? 2 : 0;
   }
   try {
-    if (command !== "check") throw new Misuse(`'${command}' is no command: there is only 'check'`);
+    if (command !== "check")
+      throw new UsageError(`'${command}' is not a command; the only command is 'check'`);
     return await main(parse(args));
   } catch (error) {
-    process.stderr.write(`${(error as Error).message}\n`);
-    if (!(error instanceof Misuse)) return 1;
+    process.stderr.write(`${errorText(error)}\n`);
+    if (!(error instanceof UsageError)) return 1;
     process.stderr.write("\nSee: node commands/migrate/main.ts --help\n");
     return 2;
   }

@@ -1,19 +1,19 @@
-/** What `migrate check` found: as a table for people, as JSON, as SARIF for code review. */
+/** The report of `migrate check`, as a table or as JSON. */
 import type { Finding, Severity } from "../../analysis/finding.ts";
 
-export interface Told extends Finding {
-  /** Where it is in the files; null: in none of them. */
+export interface ReportedFinding extends Finding {
+  /** The file that contains the subject; null if none does. */
   readonly file: string | null;
   /** Counted from 1. */
   readonly line: number | null;
 }
 
 export interface Report {
-  /** What was asked, for people. */
+  /** The action that was checked. */
   readonly asked: string;
-  /** What the preview tells of a stage. */
+  /** The preview's description of a stage. */
   readonly lines: readonly string[];
-  readonly findings: readonly Told[];
+  readonly findings: readonly ReportedFinding[];
   readonly undecided: readonly { readonly check: string; readonly missing: readonly string[] }[];
 }
 
@@ -40,7 +40,7 @@ export function asTable(report: Report): string {
     ...(one.file === null ? [] : [`        in:     ${one.file}${one.line === null ? "" : `:${one.line}`}`]),
     "",
   ]);
-  const open = undecided.flatMap(({ check, missing }) => [
+  const undecidedRows = undecided.flatMap(({ check, missing }) => [
     `NOT DECIDED  ${check}`,
     ...missing.map((one) => `        ${one}`),
     "",
@@ -48,17 +48,17 @@ export function asTable(report: Report): string {
   const counts = ORDER.map(
     (severity) => `${findings.filter((one) => one.severity === severity).length} ${severity}`,
   );
-  const told = lines.length === 0 ? [] : [...lines, ""];
+  const preview = lines.length === 0 ? [] : [...lines, ""];
   return [
-    ...told,
+    ...preview,
     ...rows,
-    ...open,
+    ...undecidedRows,
     `${asked}: ${verdictOf(report)} (${counts.join(", ")}, ${undecided.length} not decided)`,
     "",
   ].join("\n");
 }
 
-/** With a margin of 8, and the text below itself. */
+/** Wraps the text with a margin of 8 and a hanging indent after the label. */
 function wrapped(label: string, text: string): string[] {
   const margin = " ".repeat(8 + label.length);
   const lines: string[] = [];

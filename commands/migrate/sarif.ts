@@ -1,6 +1,6 @@
-/** SARIF 2.1.0 (OASIS), as code review tools take it: https://docs.oasis-open.org/sarif/sarif/v2.1.0/sarif-v2.1.0.html */
-import type { Severity } from "../../analysis/finding.ts";
-import type { Report, Told } from "./report.ts";
+/** SARIF 2.1.0 (OASIS) for code review tools: https://docs.oasis-open.org/sarif/sarif/v2.1.0/sarif-v2.1.0.html */
+import { UNDECIDED, type Severity } from "../../analysis/finding.ts";
+import type { Report, ReportedFinding } from "./report.ts";
 
 const LEVELS: Readonly<Record<Severity, "error" | "warning" | "note">> = {
   refuse: "error",
@@ -9,8 +9,8 @@ const LEVELS: Readonly<Record<Severity, "error" | "warning" | "note">> = {
 };
 
 export function asSarif({ findings, undecided }: Report): string {
-  const told = [...findings, ...undecided.map(openFinding)];
-  const rules = [...new Map(told.map((one) => [one.code, one])).values()];
+  const all = [...findings, ...undecided.map(undecidedFinding)];
+  const rules = [...new Map(all.map((one) => [one.code, one])).values()];
   const log = {
     $schema: "https://json.schemastore.org/sarif-2.1.0.json",
     version: "2.1.0",
@@ -22,7 +22,7 @@ export function asSarif({ findings, undecided }: Report): string {
             rules: rules.map(({ code, rule }) => ({ id: code, shortDescription: { text: rule } })),
           },
         },
-        results: told.map((one) =>
+        results: all.map((one) =>
           resultOf(
             one,
             rules.findIndex(({ code }) => code === one.code),
@@ -34,7 +34,10 @@ export function asSarif({ findings, undecided }: Report): string {
   return `${JSON.stringify(log, null, 2)}\n`;
 }
 
-function resultOf({ code, severity, subject, message, repair, file, line }: Told, ruleIndex: number): object {
+function resultOf(
+  { code, severity, subject, message, repair, file, line }: ReportedFinding,
+  ruleIndex: number,
+): object {
   const physical =
     file === null
       ? {}
@@ -53,17 +56,12 @@ function resultOf({ code, severity, subject, message, repair, file, line }: Told
   };
 }
 
-const openFinding = ({ check, missing }: Report["undecided"][number]): Told => ({
-  code: "NOT-DECIDED",
-  severity: "hold",
-  subject: check,
-  message: "could not be judged",
-  rule: "what is not known never counts as passed",
-  repair: `give: ${missing.join("; ")}`,
+const undecidedFinding = ({ check, missing }: Report["undecided"][number]): ReportedFinding => ({
+  ...UNDECIDED(check, "could not be judged", { repair: `missing input: ${missing.join("; ")}` }),
   file: null,
   line: null,
 });
 
-/** A relative reference where the file is named relative to the working directory. */
+/** A relative reference if the file is named relative to the working directory. */
 const uriOf = (file: string): string =>
   file.replace(/^\.\//, "").split(/[\\/]/).map(encodeURIComponent).join("/");

@@ -1,12 +1,12 @@
-/** An etcd snapshot by its file alone: whole or not, by the hash that `etcdctl snapshot save` puts at its end. */
+/** Verifies an etcd snapshot file against the hash that `etcdctl snapshot save` appends to it. */
 import { createHash } from "node:crypto";
 import { createReadStream } from "node:fs";
 import { open, stat } from "node:fs/promises";
 import { pipeline } from "node:stream/promises";
-import type { SnapshotFacts } from "../../analysis/etcd/snapshot.ts";
+import type { SnapshotFacts } from "../../analysis/etcd/facts.ts";
 
 const HASH_BYTES = 32;
-/** The database is written in pages, so that what is left over is the hash. Source: etcdutl, snapshot/v3_snapshot.go. */
+/** The database is written in pages, so the remainder is the hash. Source: etcdutl, snapshot/v3_snapshot.go. */
 const PAGE_BYTES = 512;
 
 export async function lookAtSnapshot(file: string): Promise<SnapshotFacts> {
@@ -14,9 +14,9 @@ export async function lookAtSnapshot(file: string): Promise<SnapshotFacts> {
   return {
     path: file,
     bytes: size,
-    // Of a copy it is when it was copied: an old one may look younger than it is, never the other way round.
+    // For a copy this is the time of copying, so a snapshot may look newer than it is, but never older.
     takenAt: mtime.toISOString(),
-    hash: size % PAGE_BYTES === HASH_BYTES ? await heldAgainst(file, size - HASH_BYTES) : "absent",
+    hash: size % PAGE_BYTES === HASH_BYTES ? await verifyHash(file, size - HASH_BYTES) : "absent",
     copiedFromDisk: /(^|\/)member\/snap\/db$/.test(file),
     restoredRevision: null,
     liveRevision: null,
@@ -25,7 +25,7 @@ export async function lookAtSnapshot(file: string): Promise<SnapshotFacts> {
   };
 }
 
-async function heldAgainst(file: string, length: number): Promise<SnapshotFacts["hash"]> {
+async function verifyHash(file: string, length: number): Promise<SnapshotFacts["hash"]> {
   const hash = createHash("sha256");
   if (length > 0) await pipeline(createReadStream(file, { end: length - 1 }), hash);
   const handle = await open(file);

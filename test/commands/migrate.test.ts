@@ -144,10 +144,13 @@ describe.concurrent("migrate check", { timeout: 180_000 }, () => {
 
   it("exits 2 on misuse, with everything that is wrong and no stack trace", async () => {
     const cases: readonly (readonly [readonly string[], RegExp])[] = [
-      [["chekc"], /'chekc' is no command/],
-      [["check", "drian"], /'drian' is no action[^]*did you mean 'drain'/],
-      [["check", "drain"], /--nodes is needed\nno file is given/],
-      [["check", "drain", "--nodes", "a", "--node", "b", "x"], /'--node' here \(did you mean "nodes"\?\)/],
+      [["chekc"], /'chekc' is not a command/],
+      [["check", "drian"], /'drian' is not a known action[^]*did you mean 'drain'/],
+      [["check", "drain"], /--nodes is required\nat least one file is required/],
+      [
+        ["check", "drain", "--nodes", "a", "--node", "b", "x"],
+        /no option '--node' \(did you mean "nodes"\?\)/,
+      ],
       [["check", "join-pools", "--pools", "a=v1.30.0=b", "x"], /not written as NAME=KUBELET/],
       [
         ["check", "drain", "--nodes", "a", "absent.json", "gone.json"],
@@ -189,7 +192,7 @@ describe("options", () => {
     });
     expect(questionOf("rely-on-snapshot", { "max-age-minutes": "soon" })).toMatchObject({
       ok: false,
-      problems: ["--max-age-minutes: 'soon' is not a number that makes sense here"],
+      problems: ["--max-age-minutes: 'soon' is not a number in the allowed range"],
     });
     const problemsOf = (action: "drain" | "join-pools", given: Record<string, string[]>): unknown => {
       const asked = questionOf(action, given);
@@ -198,7 +201,7 @@ describe("options", () => {
     expect(problemsOf("join-pools", { pools: ["a"] })).toEqual([
       "--pools: 'a' is not written as NAME=KUBELET",
     ]);
-    expect(problemsOf("drain", { nodes: [""] })).toEqual(["--nodes is needed"]);
+    expect(problemsOf("drain", { nodes: [""] })).toEqual(["--nodes is required"]);
   });
 });
 

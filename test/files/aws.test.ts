@@ -148,7 +148,11 @@ describe("what the AWS CLI prints", () => {
     const { world, problems } = read({ "groups.json": { TargetGroups: [group("ingress"), group("other")] } });
     expect(world.aws?.unread).toContain("targetGroups");
     expect(problems).toMatchObject([
-      { severity: "warn", message: "nothing says which targets ingress, other have" },
+      {
+        severity: "warn",
+        message:
+          "no file lists the targets of ingress, other: `describe-target-health` does not name its target group, so the file name must contain that name",
+      },
     ]);
   });
 

@@ -44,7 +44,9 @@ describe("etcd's members", () => {
   it("are not known where nothing says how one of them is: `endpoint status` leaves the silent ones out", () => {
     const { world, problems } = read(members(OLD, NEW), `[${status("10276657743932975437")}]`);
     expect(world.members).toBeUndefined();
-    expect(problems).toMatchObject([{ severity: "warn", message: "nothing says how srv-new is" }]);
+    expect(problems).toMatchObject([
+      { severity: "warn", message: "no file shows the health or role of srv-new, so votes are not counted" },
+    ]);
   });
 
   it("are not voters because `member list --hex` says nothing of learners", () => {

@@ -90,7 +90,7 @@ function judged(text: string): void {
   const lines = new Lines(files);
   for (const problem of problems) {
     expect(problem.subject).toMatch(/^(fuzzed|version)/);
-    expect(lines.of(problem.place)).toBeGreaterThan(0);
+    expect(lines.of(problem.location)).toBeGreaterThan(0);
   }
   for (const question of QUESTIONS) expect(answer(world, question).findings).toBeInstanceOf(Array);
 }

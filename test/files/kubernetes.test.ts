@@ -229,9 +229,9 @@ describe("a bad file", () => {
     );
     const { problems } = read(broken);
     expect(problems.map(({ subject, message }) => `${subject} ${message}`)).toEqual([
-      'file-1: items[0].spec.unschedulable "yes" is a text, not true or false',
-      'file-1: items[1].spec.containers[0].resources.requests.cpu "much" does not fit: a quantity, such as 250m or 1.5Gi',
-      'file-1: items[2].spec.minAvailable "1" does not fit: a whole number without quotes, or a percentage such as "50%"',
+      'file-1: items[0].spec.unschedulable "yes" is a string, not true or false',
+      'file-1: items[1].spec.containers[0].resources.requests.cpu "much" is not valid: a quantity, such as 250m or 1.5Gi',
+      'file-1: items[2].spec.minAvailable "1" is not valid: a whole number without quotes, or a percentage such as "50%"',
     ]);
     for (const { severity, rule, repair } of problems) {
       expect(severity).toBe("refuse");
@@ -241,21 +241,27 @@ describe("a bad file", () => {
 
   it.each([
     ["", "is empty"],
-    ['{"kind": "List", "items": [', "is no JSON"],
-    ["kind: Node\n  metadata: [", "is no YAML"],
-    ["null", "has nothing in it"],
-    ["---\n---\n", "has nothing in it"],
-    ['Error from server (Forbidden): nodes is forbidden: User "x" cannot list nodes\n', "had to say"],
-    ['Warning: v1 ComponentStatus is deprecated\n{"apiVersion": "v1"}', "had to say"],
-    ["E0312 10:00:00.000000   12 memcache.go:287] couldn't get resource list\n{}", "had to say"],
-    ["NAMESPACE   NAME    READY\nshop        web-1   1/1\n", "a table for people"],
-    ['{"kind": "Table", "apiVersion": "meta.k8s.io/v1", "rows": []}', "a table for people"],
+    ['{"kind": "List", "items": [', "is not valid JSON"],
+    ["kind: Node\n  metadata: [", "is not valid YAML"],
+    ["null", "contains no data"],
+    ["---\n---\n", "contains no data"],
+    [
+      'Error from server (Forbidden): nodes is forbidden: User "x" cannot list nodes\n',
+      "a command's message",
+    ],
+    ['Warning: v1 ComponentStatus is deprecated\n{"apiVersion": "v1"}', "a command's message"],
+    ["E0312 10:00:00.000000   12 memcache.go:287] couldn't get resource list\n{}", "a command's message"],
+    ["NAMESPACE   NAME    READY\nshop        web-1   1/1\n", "a human-readable table"],
+    ['{"kind": "Table", "apiVersion": "meta.k8s.io/v1", "rows": []}', "a human-readable table"],
     [
       '{"kind": "Status", "apiVersion": "v1", "status": "Failure", "message": "pods is forbidden"}',
-      'an answer: "pods is forbidden"',
+      'a status message from the API server: "pods is forbidden"',
     ],
-    ["\nAn error occurred (UnauthorizedOperation) when calling the DescribeVpcs operation", "had to say"],
-    [`${"[".repeat(500)}${"]".repeat(500)}`, "nests more than 100 deep"],
+    [
+      "\nAn error occurred (UnauthorizedOperation) when calling the DescribeVpcs operation",
+      "a command's message",
+    ],
+    [`${"[".repeat(500)}${"]".repeat(500)}`, "is nested more than 100 levels deep"],
     [
       "a: &a [x]\nb: &b [*a,*a,*a,*a,*a,*a,*a,*a,*a,*a]\nc: &c [*b,*b,*b,*b,*b,*b,*b,*b,*b,*b]\nd: [*c,*c,*c,*c]",
       "alias",

@@ -73,7 +73,7 @@ config:
         "cluster-migration:upgrade": '{"target":1.3,"token":{"secure":"v1:xyz"}}',
       },
       secrets: ["cluster-migration:upgrade"],
-      hasMore: false,
+      hasEnvironments: false,
     });
   });
 });
@@ -84,7 +84,7 @@ describe("a stack's config", () => {
       readFiles([{ name, text: "config: {}" }]),
     );
     expect(files.map(({ settings }) => settings)).toEqual([
-      { values: {}, secrets: [], hasMore: false },
+      { values: {}, secrets: [], hasEnvironments: false },
       null,
     ]);
   });
@@ -137,10 +137,10 @@ describe("the line of a problem", () => {
   });
 
   it("is that of the object which a finding is about", () => {
-    const place = one(BLOCKED).placeOf("PodDisruptionBudget shop/billing-api");
-    expect(place?.path).toEqual(["items", 4]);
+    const location = one(BLOCKED).locationOf("PodDisruptionBudget shop/billing-api");
+    expect(location?.path).toEqual(["items", 4]);
     const config = one("config:\n  cluster-migration:vpc:\n    pools:\n      - name: a\n      - name: b\n");
-    expect(config.placeOf("cluster-migration:vpc.pools[1].name")?.path).toEqual([
+    expect(config.locationOf("cluster-migration:vpc.pools[1].name")?.path).toEqual([
       "config",
       "cluster-migration:vpc",
       "pools",

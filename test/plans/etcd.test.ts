@@ -1,6 +1,6 @@
-/** What a preview binds commands to that cannot be undone. */
+/** The etcd identity to which a preview binds irreversible commands. */
 import { expect, it } from "vitest";
-import { identityOf } from "../../plans/etcd.ts";
+import { etcdIdentity } from "../../plans/etcd.ts";
 
 const answer = (memberId: string, clusterId = "c") => ({
   endpoint: `https://${memberId}:2379`,
@@ -10,12 +10,12 @@ const answer = (memberId: string, clusterId = "c") => ({
 const member = (id: string) => ({ id, name: id, learner: false, started: true, healthy: true });
 
 it("members that are silent now belong to etcd too", () => {
-  const status = [answer("2"), answer("3")];
-  expect(identityOf({ status, members: ["1", "2", "3"].map(member) })).toEqual({
+  const etcd = [answer("2"), answer("3")];
+  expect(etcdIdentity({ etcd, members: ["1", "2", "3"].map(member) })).toEqual({
     clusterId: "c",
     members: ["1", "2", "3"],
   });
-  expect(identityOf({ status })?.members).toEqual(["2", "3"]);
-  expect(identityOf({ status: [...status, answer("9", "other")] })?.members).toEqual(["2", "3"]);
-  expect(identityOf({})).toBeUndefined();
+  expect(etcdIdentity({ etcd })?.members).toEqual(["2", "3"]);
+  expect(etcdIdentity({ etcd: [...etcd, answer("9", "other")] })?.members).toEqual(["2", "3"]);
+  expect(etcdIdentity({})).toBeUndefined();
 });

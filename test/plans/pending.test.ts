@@ -2,22 +2,24 @@
 import { expect, test } from "vitest";
 import { ProcessError } from "../../cluster/process.ts";
 import type { StackEngine } from "../../cluster/pulumi.ts";
-import { pendingFindings } from "../../plans/pending.ts";
+import { readStackState } from "../../plans/pending.ts";
 import { COMMAND, FakeEngine, VPC, wire, type Wire } from "../commands/recover-kit.ts";
 
+const pendingFindings = async (...args: Parameters<typeof readStackState>) =>
+  (await readStackState(...args)).findings;
 const engine = (...creating: Wire[]): FakeEngine => new FakeEngine([], creating, new Map());
 
 test("one of AWS holds the next stage, and the command that helps is named", async () => {
   const found = await pendingFindings(engine(wire(COMMAND, "gate"), wire(VPC, "new-vpc")), "prod");
   expect(found).toMatchObject([{ code: "CREATES-PENDING", severity: "hold" }]);
-  expect(found[0]?.message).toMatch(/while it made new-vpc$/);
+  expect(found[0]?.message).toMatch(/while creating new-vpc$/);
   expect(found[0]?.repair).toContain("`make recover STACK=prod`");
 });
 
 test("many are counted, not listed", async () => {
   const many = Array.from({ length: 72 }, (_, index) => wire(VPC, `vpc-${index}`));
   const [found] = await pendingFindings(engine(...many), "prod");
-  expect(found?.message).toMatch(/made vpc-0, vpc-1, vpc-2, vpc-3, vpc-4, and 67 more$/);
+  expect(found?.message).toMatch(/creating vpc-0, vpc-1, vpc-2, vpc-3, vpc-4, and 67 more$/);
 });
 
 test("commands and objects in the cluster may be made again: they hold nothing", async () => {
