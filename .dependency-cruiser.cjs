@@ -1,4 +1,4 @@
-/** The walls of the project: who may know whom. `make lint` keeps them. */
+/** Which folder may import which. `make lint` enforces it. */
 const not = (from, to, comment) => ({
   name: `${from.name}-not-to-${to.name}`,
   severity: "error",
@@ -8,6 +8,8 @@ const not = (from, to, comment) => ({
 });
 const part = (name, path = `^${name}/`) => ({ name, path });
 
+/** Policies and reviews may ask `plans/outline.ts` about a stage. It loads no Pulumi package. */
+const PLANS_BUT_OUTLINE = "plans/(?!outline\\.ts$)";
 const LAB = part("lab", "^(lab|toolchain)/");
 const PROGRAM = part(
   "program",
@@ -32,21 +34,23 @@ module.exports = {
     ),
     not(
       part("commands"),
-      part("plans", "^(plans|components|policies)/"),
+      part("plans", `^(${PLANS_BUT_OUTLINE}|components/|policies/)`),
       "Data flows one way: plan, component, engine, command.",
     ),
+    not(part("plans", "^(plans|components)/"), part("commands"), "The program reaches a command only through its document."),
+    not(part("subjects", "^analysis/(?!conditions/|check/)"), part("conditions", "^analysis/(conditions|check)/"), "Conditions and checks combine the subjects."),
     not(
       part("cluster"),
       part("upper", "^(plans|components|commands|policies|config)/"),
-      "Reads of the live world come last.",
+      "The program and the commands share these readers.",
     ),
-    not(part("policies"), part("cluster", "^(cluster|plans)/"), "A policy makes no call to any cluster."),
-    not(part("toolchain"), part("lab"), "The toolchain finds and builds; who runs what is not its business."),
+    not(part("policies"), part("cluster", `^(cluster/|${PLANS_BUT_OUTLINE})`), "A policy makes no call to any cluster."),
+    not(part("toolchain"), part("lab"), "The toolchain only finds and builds programs."),
     {
       name: "no-circles",
       severity: "error",
       from: { pathNot: "node_modules" },
-      to: { circular: true, viaOnly: { dependencyTypesNot: ["type-only"] } },
+      to: { circular: true },
     },
     {
       name: "not-to-unresolvable",

@@ -6,9 +6,9 @@ PLAN ?= vpc
 # Of plan vpc: small, or full (24 pools, 72 groups, 200 nodes, 3,000 pods).
 SIZE ?= small
 
-.PHONY: help rehearse test test-all test-fast lint format bench toolchain check-artefacts recover adopt clean
+.PHONY: help rehearse test test-all test-fast lint format docs bench toolchain check-artefacts recover adopt clean
 
-help: ## what can be made
+help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-16s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 rehearse: node_modules/.ready ## take a real cluster through a whole plan on this machine (PLAN=vpc, server or upgrade, SIZE=small or full, LAST=baseline or retired to stop early, OUT=out/rehearsal)
@@ -24,22 +24,28 @@ test-all: node_modules/.ready toolchain ## every test: also kill -9 in each stag
 test-fast: node_modules/.ready ## the tests of the program: neither toolchain nor lab, in under a minute
 	@vitest run --project fast
 
-lint: node_modules/.ready ## types, lint, format, walls between the parts
+lint: node_modules/.ready ## check types, lint, format and import rules
 	@npm run --silent lint
 
-format: node_modules/.ready ## mend what a machine can mend
+format: node_modules/.ready ## apply Prettier and ESLint fixes
 	@npm run --silent format
+
+docs: node_modules/.ready ## regenerate the reference of stages, findings and policies
+	@node test/docs/stage-reference.ts
+	@node test/docs/finding-reference.ts > docs/findings.md
+	@node policies/catalogue.ts > docs/policies.md
+	@prettier --log-level warn --write docs
 
 bench: node_modules/.ready toolchain ## measure what is claimed about speed, as ratios of one run
 	@node bench/main.ts
 
-check-artefacts: node_modules/.ready ## are the artefacts of plan upgrade in OUT (out) there, right and unchanged?
+check-artefacts: node_modules/.ready ## verify the artefacts of plan upgrade (OUT=out)
 	@node commands/check-artefacts.ts --out $(or $(OUT),out)
 
 recover: node_modules/.ready ## after a killed `pulumi up`: bring the state in line with AWS (STACK=prod)
 	@node commands/recover/main.ts $(if $(STACK),--stack $(STACK))
 
-adopt: node_modules/.ready ## plan vpc: find the ids of what exists in AWS (STACK=prod; WRITE=1 puts them into the config, or into CONFIG=FILE)
+adopt: node_modules/.ready ## plan vpc: find the ids of existing AWS resources (STACK=prod; WRITE=1 puts them into the config, or into CONFIG=FILE)
 	@node commands/adopt/main.ts $(if $(STACK),--stack $(STACK)) $(if $(filter command,$(origin CONFIG)),--config-file $(CONFIG)) $(if $(WRITE),--write)
 
 toolchain: node_modules/.ready ## find, download or build the programs for all three plans

@@ -37,5 +37,18 @@ export default tseslint.config(
       "@pulumi/no-output-in-template-literal": "error",
     },
   },
+  {
+    files: ["{analysis,cluster,commands,components,config,plans,policies}/**"],
+    ignores: ["analysis/finding.ts"],
+    rules: {
+      "no-restricted-syntax": [
+        "error",
+        {
+          selector: "ObjectExpression:has(> Property[key.name='code']):has(> Property[key.name='subject'])",
+          message: "Declare the rule with defineRule and call it, so that docs/findings.md lists it.",
+        },
+      ],
+    },
+  },
   prettier,
 );

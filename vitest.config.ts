@@ -27,14 +27,16 @@ export default defineConfig({
   test: {
     reporters: ["default", "./test/closing-line.ts"],
     setupFiles: ["./test/seed.ts"],
-    // The default leaves a core to whoever edits, which on two cores is half of them.
-    maxWorkers: "100%",
+    // The plans start first and wait for much of their time. The quick tests take over from the two shorter ones.
+    maxWorkers: Math.max(3, availableParallelism()),
     sequence: { sequencer: LongestFirst },
     // Commands are started as processes of their own, hundreds of times: as in a lab, they load what was compiled once.
     env: {
       NODE_COMPILE_CACHE: fileURLToPath(new URL("node_modules/.cache/compiled", import.meta.url)),
       // `make` installs the programs first. A test never contacts a release site.
       CLUSTER_MIGRATION_DOWNLOADS: "off",
+      // Nor does it ask the machine's metadata service for AWS credentials.
+      AWS_EC2_METADATA_DISABLED: "true",
     },
     projects: [
       {
@@ -44,10 +46,6 @@ export default defineConfig({
           exclude: ["test/**/*.{real,plan,scale}.test.ts", ...PARTS, ALONE],
           // What files import is loaded once, which was half of the work. So whoever changes what is global puts it back.
           isolate: false,
-          // Much of the time they wait for processes and sockets of their own.
-          maxWorkers: Math.ceil(1.5 * availableParallelism()),
-          // Before the labs and not next to them: some of these tests have time limits below a second.
-          sequence: { groupOrder: 0 },
           // On a machine where something else runs as well a process may take seconds to start.
           testTimeout: 30_000,
           hookTimeout: 30_000,
@@ -57,7 +55,6 @@ export default defineConfig({
         test: {
           name: "parts",
           include: [...PARTS, ALONE],
-          sequence: { groupOrder: 1 },
           exclude: ["test/**/*.real.test.ts"],
           testTimeout: 30_000,
           hookTimeout: 30_000,
@@ -67,9 +64,6 @@ export default defineConfig({
         test: {
           name: "plans",
           include: ["test/**/*.plan.test.ts"],
-          // Side by side even on two cores, because each lab waits for much of its time.
-          maxWorkers: 3,
-          sequence: { groupOrder: 2 },
           testTimeout: 2_400_000,
           hookTimeout: 300_000,
         },
@@ -78,8 +72,6 @@ export default defineConfig({
         test: {
           name: "real",
           include: ["test/**/*.real.test.ts"],
-          maxWorkers: 3,
-          sequence: { groupOrder: 3 },
           testTimeout: 300_000,
           hookTimeout: 120_000,
         },
@@ -89,7 +81,7 @@ export default defineConfig({
           name: "scale",
           include: ["test/**/*.scale.test.ts"],
           // Alone, because it fills two cores.
-          sequence: { groupOrder: 4 },
+          sequence: { groupOrder: 1 },
           testTimeout: 3_600_000,
         },
       },

@@ -63,26 +63,6 @@ export const UNDECIDED = defineRule({
   repair: "no action is needed for a preview: the gate reads the live cluster during `pulumi up`",
 });
 
-export const refuse = (
-  code: string,
-  subject: string,
-  message: string,
-  rule: string,
-  repair: string,
-): Finding => ({ code, severity: "refuse", subject, message, rule, repair });
-
-/** The same, until it is over. */
-export const hold = (...parts: Parameters<typeof refuse>): Finding => ({
-  ...refuse(...parts),
-  severity: "hold",
-});
-
-/** The same, to be told and no more. */
-export const warn = (...parts: Parameters<typeof refuse>): Finding => ({
-  ...refuse(...parts),
-  severity: "warn",
-});
-
 export const blocks = (finding: Finding): boolean => finding.severity !== "warn";
 
 /** Formats a finding as one paragraph. */

@@ -118,6 +118,7 @@ function policyFindings({ policyEvent }: Event): Finding[] {
   const skipped = SKIPPED.test(description);
   const what = lines[0]?.trim() ?? description;
   return [
+    // eslint-disable-next-line no-restricted-syntax -- The rule belongs to a policy pack, which may be the user's.
     {
       code: policyName,
       severity: skipped || enforcementLevel !== "advisory" ? "refuse" : "warn",

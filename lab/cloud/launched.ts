@@ -8,7 +8,7 @@ import {
   paginateDescribeInstances,
   type EC2Client,
 } from "@aws-sdk/client-ec2";
-import { privateName } from "./endpoint/edits.ts";
+import { privateName } from "./endpoint/private-names.ts";
 import type { Launched } from "./node.ts";
 
 /** @param ids of one launch: they share their user data */

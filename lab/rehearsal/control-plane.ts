@@ -16,7 +16,18 @@ import type { ControlPlaneData } from "../report/data.ts";
 import { watchVoters, type VotersWatch } from "../watch/voters.ts";
 import { CLUSTER_TAG, NAMES, REGION } from "./vpc-config.ts";
 import type { VpcLab } from "./vpc-lab.ts";
-import type { MoveRehearsal } from "./vpc-move.ts";
+import type { Watched } from "./watched.ts";
+
+export interface MoveRehearsal {
+  readonly lab: VpcLab;
+  readonly traffic: Watched["traffic"];
+  readonly forwardOnly: boolean;
+  /** The id of the control plane's security group in the old VPC. */
+  readonly securityGroup: string;
+  /** Each member has a machine for its API server and one for its etcd. */
+  readonly etcdMachines: boolean;
+}
+
 
 const NAME = "lab-control-plane";
 const MEMBERS = ["a", "b", "c"] as const;

@@ -1,7 +1,7 @@
 /** `make rehearse`: takes a real cluster through a whole plan, on this machine alone. */
 import path from "node:path";
 import { parseArgs } from "node:util";
-import { SERVER_STAGES } from "../../plans/server/stages.ts";
+import { SERVER_STAGES } from "../../plans/server/order.ts";
 import { ensurePlan } from "../../toolchain/index.ts";
 import { isMistake, MISTAKES } from "./mistakes.ts";
 import type { RehearsalOptions } from "./options.ts";

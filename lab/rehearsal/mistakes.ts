@@ -4,7 +4,7 @@
  */
 import { ChangeResourceRecordSetsCommand, type ResourceRecordSet } from "@aws-sdk/client-route-53";
 import { TerminateInstancesCommand } from "@aws-sdk/client-ec2";
-import type { VpcStage } from "../../plans/vpc/shape.ts";
+import type { VpcStage } from "../../plans/vpc/order.ts";
 import { openCluster } from "../../cluster/connect.ts";
 import { motoClients } from "../cloud/endpoint/clients.ts";
 import type { Lab } from "../cluster/index.ts";

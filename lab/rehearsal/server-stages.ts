@@ -1,6 +1,6 @@
 /** Every stage of plan `server` applied, none skipped, while the cluster is watched from the outside. */
 import { serverPlan } from "../../plans/server/index.ts";
-import { SERVER_STAGES, type ServerStage } from "../../plans/server/stages.ts";
+import { SERVER_STAGES, type ServerStage } from "../../plans/server/order.ts";
 import { ServerConfig } from "../../config/server.ts";
 import type { Bench, StackConfigValues } from "./bench.ts";
 import type { Report } from "./report.ts";

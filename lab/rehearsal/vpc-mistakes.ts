@@ -1,5 +1,5 @@
 /** The rehearsal that has to fail: plan `vpc` with steps out of order, and what they do to those who use the cluster. */
-import { VPC_STAGES } from "../../plans/vpc/shape.ts";
+import { VPC_STAGES } from "../../plans/vpc/order.ts";
 import type { Bench } from "./bench.ts";
 import { MISTAKES, type MistakeName } from "./mistakes.ts";
 import type { Report } from "./report.ts";

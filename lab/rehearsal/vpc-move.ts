@@ -4,23 +4,11 @@ import { compareKeys, readKeys } from "../control-plane/keys.ts";
 import { quorumLost } from "../report/control-plane.ts";
 import type { ControlPlaneData } from "../report/data.ts";
 import type { Bench } from "./bench.ts";
-import { growControlPlane, WatchedControlPlane, type GrownControlPlane } from "./control-plane.ts";
+import { growControlPlane, WatchedControlPlane, type GrownControlPlane, type MoveRehearsal } from "./control-plane.ts";
 import { leftovers } from "./leftovers.ts";
 import type { Report } from "./report.ts";
 import { refused } from "./verdicts.ts";
-import type { VpcLab } from "./vpc-lab.ts";
 import { Walk } from "./walk.ts";
-import type { Watched } from "./watched.ts";
-
-export interface MoveRehearsal {
-  readonly lab: VpcLab;
-  readonly traffic: Watched["traffic"];
-  readonly forwardOnly: boolean;
-  /** Id of that of the control plane's machines in the old VPC. */
-  readonly securityGroup: string;
-  /** Each member has a machine for its API server and one for its etcd. */
-  readonly etcdMachines: boolean;
-}
 
 export async function rehearseMove(bench: Bench, report: Report, move: MoveRehearsal): Promise<void> {
   const { lab, traffic } = move;

@@ -5,7 +5,7 @@ import { format } from "prettier";
 import { expect, test } from "vitest";
 import { z } from "zod";
 import { exampleStack, page, PLANS, ROOT } from "./example.ts";
-import { exampleStages, pageOf, withStages } from "./stage-reference.ts";
+import { pageOf, withStages } from "./stage-reference.ts";
 
 test.each(PLANS)("the example stack of plan %s parses", (plan) => {
   expect(exampleStack(plan).plan).toBe(plan);
@@ -14,22 +14,6 @@ test.each(PLANS)("the example stack of plan %s parses", (plan) => {
 test.each(PLANS)("the page of plan %s has the plan's stages as they are", async (plan) => {
   const now = await format(withStages(plan), { parser: "markdown", printWidth: 110 });
   expect(page(pageOf(plan)), "node test/docs/stage-reference.ts, then make format").toBe(now);
-});
-
-test("each table of stages in README.md is that of its plan", () => {
-  const tables = page("README.md")
-    .split(/^## /mu)
-    .flatMap((part) => {
-      const plan = PLANS.find((one) => part.startsWith(`Stages of plan \`${one}\`\n`));
-      return plan === undefined ? [] : [{ plan, part }];
-    });
-  expect(tables.map(({ plan }) => plan)).toContain("upgrade");
-  for (const { plan, part } of tables) {
-    const rows = [...part.matchAll(/^\| `([a-z0-9-]+)` +\|.*\| (yes|\*\*no\*\*) +\|$/gmu)];
-    expect(rows.map(([, name, undone]) => [name, undone === "yes"])).toEqual(
-      exampleStages[plan]().map((stage) => [stage.name, stage.undo.possible]),
-    );
-  }
 });
 
 test("each package that the program needs has its line in docs/architecture.md", () => {

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import * as kubernetes from "@pulumi/kubernetes";
 import type { World } from "../../analysis/world.ts";
 import type { VpcConfig } from "../../config/vpc.ts";
-import { recordedOutputs } from "../../plans/pending.ts";
+import { readStackState } from "../../plans/pending.ts";
 import { settle } from "../../plans/vpc/settings.ts";
 import { declareStanding } from "../../plans/vpc/standing.ts";
 import { stage } from "../plans/stages.ts";
@@ -25,5 +25,5 @@ declareStanding(settle(config), null, {
   after: [],
   world,
   returning,
-  recorded: await recordedOutputs({ exported: () => Promise.resolve(state) }),
+  recorded: (await readStackState({ exported: () => Promise.resolve(state) }, "adoption")).recorded,
 });

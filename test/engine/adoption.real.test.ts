@@ -20,7 +20,7 @@ import { Engine, ok, type EngineResult } from "../../lab/engine/index.ts";
 import { importsOnly } from "../../lab/rehearsal/verdicts.ts";
 import { makeOldPlace } from "../../lab/rehearsal/vpc-old-place.ts";
 import { declaredForAdoption } from "../../plans/vpc/declared.ts";
-import { QUIET } from "../../plans/vpc/demands.ts";
+import { QUIET } from "../../plans/vpc/processes.ts";
 import { awsAccess } from "../../plans/vpc/settings.ts";
 import { onMoto, region } from "../cloud/moto.ts";
 import { afterwards } from "../cluster/cleanup.ts";

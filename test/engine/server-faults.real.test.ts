@@ -107,7 +107,7 @@ it("provider passes, and retain resumes after a kill", async () => {
 it("endpoint resumes after a kill, on machines that booted from their disks", async () => {
   expect(lab.talos.machine("small-1").configResources).toHaveLength(1);
   await walk.up("endpoint-try");
-  await walk.kill("endpoint", /trying it for/);
+  await walk.kill("endpoint", /trying the change for/);
   await walk.up("endpoint");
 });
 
@@ -168,7 +168,7 @@ it.each([
 });
 
 it("join waits for a machine that is still off, and resumes after a kill", async () => {
-  await walk.kill("join", /gets its config, installs itself and joins/, {
+  await walk.kill("join", /config applied; installing and joining/, {
     on: /answers neither in maintenance mode/,
     act: () => lab.startNew(),
   });
@@ -198,7 +198,7 @@ it("sites-dns counts the TTL again after a resolver has given the old address", 
   });
   await walk.configure({ dns: { ...settings.config.dns, resolvers: [resolver.address] } });
   const output = await walk.up("sites-dns").finally(() => resolver.stop());
-  expect(new Set(output.match(/may be kept until \S+Z/g)).size).toBe(2);
+  expect(new Set(output.match(/may be cached until \S+Z/g)).size).toBe(2);
 });
 
 it("handover refuses a new member in another release", async () => {
@@ -220,7 +220,7 @@ it("handover reports a reset that was accepted and never ran, and etcd keeps bot
 
 it("handover resumes after a kill, waits for port 50000, and outlasts ten seconds of 403", async () => {
   const resume = pauseReset("small-1");
-  await walk.kill("handover", /stops its pods, leaves etcd/);
+  await walk.kill("handover", /stopping its pods, leaving etcd/);
   await walk.up("handover", {
     on: STILL_ON,
     act: async () => {
@@ -239,7 +239,7 @@ it("handover resumes after a kill, waits for port 50000, and outlasts ten second
 
 it("workers resumes after a kill, and outlasts an API that is away for two minutes", async () => {
   const resume = pauseReset("small-2");
-  await walk.kill("workers", /reset, its data disks stay/);
+  await walk.kill("workers", /reset; its data disks are kept/);
   await walk.up("workers", {
     on: STILL_ON,
     act: async () => {
@@ -251,7 +251,7 @@ it("workers resumes after a kill, and outlasts an API that is away for two minut
 
 it("ends like an undisturbed plan: one machine, the same cluster, all data, nothing left to do", async () => {
   // Without an overlap there is no former issuer to drop.
-  if (settings.overlap) await walk.kill("issuer", /trying it for/);
+  if (settings.overlap) await walk.kill("issuer", /trying the change for/);
   await walk.up("issuer");
   await walk.up("keep");
   const preview = await walk.bench.preview("keep");

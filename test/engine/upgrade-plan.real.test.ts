@@ -244,7 +244,7 @@ describe("plan upgrade, stage by stage", () => {
     }
     await rm(outFile(bench, "rollout.json"));
     expect(await checkFolder(bench.options.out)).toContainEqual(
-      expect.objectContaining({ subject: "rollout.json", message: "is not there" }),
+      expect.objectContaining({ subject: "rollout.json", message: "does not exist" }),
     );
     const up = await bench.up("uncordon");
     expect(up.code, said(up)).toBe(0);
@@ -292,7 +292,7 @@ describe("plan upgrade, stage by stage", () => {
       "lab-node-2": bench.lab.versions.kubernetes,
     });
     for (const [stage, why] of [
-      ["batch1", "has begun 'canary' and not finished it"],
+      ["batch1", "has begun 'canary' but not finished it"],
       ["plan", "cannot be undone"],
     ] as const) {
       const refused = await bench.preview(stage);
@@ -307,7 +307,7 @@ describe("plan upgrade, stage by stage", () => {
       .poll(async () => (await live(bench)).nodes.every((node) => node.ready), { timeout: 60_000 })
       .toBe(true);
     const resumed = await bench.preview("canary");
-    expect(resumed.stdout).toContain("Goes on with stage 'canary'");
+    expect(resumed.stdout).toContain("Resumes stage 'canary'");
   });
 
   it("kill -9 of pulumi in the middle of a node's upgrade, the documented recovery, and the same end", async () => {

@@ -5,7 +5,7 @@
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { readState } from "../../analysis/recovery/state.ts";
-import { openAws } from "../../cluster/aws/side.ts";
+import { openAws } from "../../cluster/aws/open.ts";
 import type { ControlPlane } from "../../lab/control-plane/index.ts";
 import { compareKeys, readKeys, type Keys } from "../../lab/control-plane/keys.ts";
 import type { EngineRun } from "../../lab/engine/index.ts";
@@ -15,7 +15,7 @@ import { CLUSTER_TAG, NAMES, REGION, vpcConfig } from "../../lab/rehearsal/vpc-c
 import { controlPlaneOnly, VpcLab } from "../../lab/rehearsal/vpc-lab.ts";
 import type { VpcSize } from "../../lab/rehearsal/vpc-size.ts";
 import { quorumLost } from "../../lab/report/control-plane.ts";
-import { VPC_STAGES, type VpcStage } from "../../plans/vpc/shape.ts";
+import { VPC_STAGES, type VpcStage } from "../../plans/vpc/order.ts";
 import { withCleanup } from "../cluster/cleanup.ts";
 import { HoldingProxy } from "../commands/holding-proxy.ts";
 import { cancel, recover } from "./killed.ts";

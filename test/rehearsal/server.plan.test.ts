@@ -3,7 +3,7 @@ import path from "node:path";
 import { expect, it } from "vitest";
 import { Report } from "../../lab/rehearsal/report.ts";
 import { runServer } from "../../lab/rehearsal/server.ts";
-import { SERVER_STAGES } from "../../plans/server/stages.ts";
+import { SERVER_STAGES } from "../../plans/server/order.ts";
 import { PROJECT } from "../engine/support.ts";
 import { expectNoSurplus } from "./permissions.ts";
 
