@@ -37,14 +37,26 @@ module.exports = {
       part("plans", `^(${PLANS_BUT_OUTLINE}|components/|policies/)`),
       "Data flows one way: plan, component, engine, command.",
     ),
-    not(part("plans", "^(plans|components)/"), part("commands"), "The program reaches a command only through its document."),
-    not(part("subjects", "^analysis/(?!conditions/|check/)"), part("conditions", "^analysis/(conditions|check)/"), "Conditions and checks combine the subjects."),
+    not(
+      part("plans", "^(plans|components)/"),
+      part("commands"),
+      "The program reaches a command only through its document.",
+    ),
+    not(
+      part("subjects", "^analysis/(?!conditions/|check/)"),
+      part("conditions", "^analysis/(conditions|check)/"),
+      "Conditions and checks combine the subjects.",
+    ),
     not(
       part("cluster"),
       part("upper", "^(plans|components|commands|policies|config)/"),
       "The program and the commands share these readers.",
     ),
-    not(part("policies"), part("cluster", `^(cluster/|${PLANS_BUT_OUTLINE})`), "A policy makes no call to any cluster."),
+    not(
+      part("policies"),
+      part("cluster", `^(cluster/|${PLANS_BUT_OUTLINE})`),
+      "A policy makes no call to any cluster.",
+    ),
     not(part("toolchain"), part("lab"), "The toolchain only finds and builds programs."),
     {
       name: "no-circles",

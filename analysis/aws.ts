@@ -148,7 +148,7 @@ export interface SecurityGroupFacts {
     readonly ports: readonly [from: number, to: number] | null;
   }[];
   /** Its ingress rules that allow an IPv4 CIDR or a prefix list. Protocol and ports are as in `references`. */
-  readonly admits?: readonly {
+  readonly allows?: readonly {
     /** `10.0.0.0/8`, or the id of a prefix list. */
     readonly range: string;
     readonly protocol: string;
@@ -167,7 +167,7 @@ export interface InterfaceFacts {
 }
 
 /** A resource that blocks the deletion of its VPC, other than a subnet, route table, security group or interface. */
-export interface TenantFacts {
+export interface VpcDependentFacts {
   readonly kind:
     | "egress-only internet gateway"
     | "internet gateway"

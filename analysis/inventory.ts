@@ -128,7 +128,7 @@ export interface PodFacts {
   /** Names of its PersistentVolumeClaims, in its namespace. */
   readonly claims?: readonly string[];
   /** The claims of its generic ephemeral volumes. They are deleted with the pod, and a replacement pod gets new ones. */
-  readonly ownClaims?: readonly string[];
+  readonly ephemeralClaims?: readonly string[];
   /** Only the required terms of its pod affinity and anti-affinity. */
   readonly affinity?: readonly PodTerm[];
   readonly antiAffinity?: readonly PodTerm[];

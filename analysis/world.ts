@@ -1,5 +1,5 @@
 /** The facts that conditions and checks judge. An optional field is undefined if it was not read. */
-import type { AwsFacts, DnsAnswer, InterfaceFacts, NamedFacts, TenantFacts } from "./aws.ts";
+import type { AwsFacts, DnsAnswer, InterfaceFacts, NamedFacts, VpcDependentFacts } from "./aws.ts";
 import type { EngineStep } from "./engine/step.ts";
 import type { KubeadmFacts, Member, SnapshotFacts } from "./etcd/facts.ts";
 import type { Inventory } from "./inventory.ts";
@@ -40,14 +40,14 @@ export interface World {
    */
   readonly interfaces?: readonly InterfaceFacts[];
   /** The gateways, endpoints and ACLs in the VPCs of `aws`. */
-  readonly tenants?: readonly TenantFacts[];
+  readonly tenants?: readonly VpcDependentFacts[];
   /** The EC2 resources whose `Name` tag contains the requested text. */
   readonly named?: readonly NamedFacts[];
   readonly dns?: readonly DnsAnswer[];
   /** Raw Kubernetes objects, including custom resources. */
   readonly objects?: readonly unknown[];
   /** `objects` has only some kinds, so the absence of an object proves nothing. */
-  readonly objectsInPart?: boolean;
+  readonly objectsIncomplete?: boolean;
   /** etcd's member list, with the health that each endpoint reports. */
   readonly members?: readonly Member[];
   readonly apiServers?: readonly ApiServerFacts[];
@@ -108,7 +108,7 @@ export interface PlannedResource {
   /** New inputs; for a `delete` the old ones. */
   readonly inputs: Readonly<Record<string, unknown>>;
   /** Its inputs in the state. Absent if the resource is new or the state is unknown. */
-  readonly was?: Readonly<Record<string, unknown>>;
+  readonly oldInputs?: Readonly<Record<string, unknown>>;
   /** URNs. */
   readonly dependencies: readonly string[];
 }

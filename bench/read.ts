@@ -2,7 +2,7 @@
 import path from "node:path";
 import { openCluster } from "../cluster/connect.ts";
 import { readInventory } from "../cluster/inventory.ts";
-import { sideBySide } from "../cluster/side-by-side.ts";
+import { mapConcurrently } from "../cluster/concurrency.ts";
 import { startLab } from "../lab/cluster/index.ts";
 import type { BenchContext } from "./context.ts";
 import { load } from "./machine.ts";
@@ -32,7 +32,7 @@ export async function benchRead(
   try {
     const api = openCluster(lab);
     const names = (await readInventory(api)).nodes.map(({ name }) => name);
-    await sideBySide(
+    await mapConcurrently(
       Array.from({ length: pods }, (_, index) => index),
       AT_ONCE,
       async (index) => {

@@ -41,7 +41,7 @@ export async function markControlPlane(api: Api, node: NodeFacts): Promise<void>
 const EXCLUDED = "node.kubernetes.io/exclude-from-external-load-balancers";
 
 /** Excludes the node from load balancers. Does nothing if the node is gone. */
-export async function leaveBalancers(api: Api, name: string): Promise<void> {
+export async function excludeFromLoadBalancers(api: Api, name: string): Promise<void> {
   try {
     await patch(api, name, { metadata: { labels: { [EXCLUDED]: "true" } } });
   } catch (error) {
@@ -62,7 +62,7 @@ export async function deleteNode(api: Api, { name, uid }: { name: string; uid: s
 }
 
 /** Sets an annotation on a Node. A null value removes it. */
-export async function setMark(api: Api, node: string, key: string, value: string | null): Promise<void> {
+export async function annotateNode(api: Api, node: string, key: string, value: string | null): Promise<void> {
   await patch(api, node, { metadata: { annotations: { [key]: value } } });
 }
 

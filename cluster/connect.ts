@@ -97,7 +97,7 @@ export const isUntrusted = (error: unknown): boolean =>
   /CERT|SIGNATURE/u.test((error.cause as NodeJS.ErrnoException | undefined)?.code ?? "");
 
 /** The finding for a call that got no answer or was denied; undefined for any other error. */
-export function unreachable(error: unknown): Finding | undefined {
+export function connectionFinding(error: unknown): Finding | undefined {
   if (error instanceof UnreachableError) {
     return CLUSTER_UNREACHABLE("cluster-migration:cluster", error.message, {
       repair: isUntrusted(error)

@@ -8,7 +8,7 @@ import type { Answer, Packet } from "dns-packet";
 import { z } from "zod";
 import type { DnsAnswer } from "../analysis/aws.ts";
 import { errorText } from "../analysis/support/text.ts";
-import { sideBySide } from "./side-by-side.ts";
+import { mapConcurrently } from "./concurrency.ts";
 
 export const DnsAccess = z.strictObject({
   /** For a wildcard, a name that it covers is queried. */
@@ -33,7 +33,7 @@ const FLAG = { recursionDesired: 0x0100, truncated: 0x0200 } as const;
 const PROBE_LABEL = "cluster-migration-probe";
 
 /** Returns one answer for each name and resolver. A resolver's failure is returned in `error`, never thrown. */
-export async function askDns(
+export async function queryDns(
   access: DnsAccess,
   signal: AbortSignal,
   { timeoutMs }: DnsTiming = { timeoutMs: TIMEOUT_MS },
@@ -41,7 +41,7 @@ export async function askDns(
   const resolvers = access.resolvers.length > 0 ? access.resolvers : systemResolvers();
   const questions = access.names.flatMap((name) => resolvers.map((resolver) => ({ name, resolver })));
   const packets = await wireFormat();
-  return await sideBySide(questions, QUESTIONS_AT_ONCE, async ({ name, resolver }) => {
+  return await mapConcurrently(questions, QUESTIONS_AT_ONCE, async ({ name, resolver }) => {
     signal.throwIfAborted();
     try {
       const packet = await exchange(packets, resolver, name.replace(/^\*\./, `${PROBE_LABEL}.`), timeoutMs);

@@ -29,7 +29,7 @@ import type {
 import { ApiError, type Api } from "./api.ts";
 import { controllerQps } from "./controllers.ts";
 import { endpointFacts } from "./endpoints.ts";
-import { neighbourFacts, selectorFacts } from "./neighbours.ts";
+import { podAffinityFacts, selectorFacts } from "./pod-affinity.ts";
 import { allocatableFacts, nodeDevices, placementFacts } from "./scheduling.ts";
 import { attachmentFacts, claimFacts, volumeFacts, volumeLimitFacts } from "./storage.ts";
 import { webhookFacts, type WebhookConfiguration } from "./webhooks.ts";
@@ -215,7 +215,7 @@ export function podFacts(pod: V1Pod): PodFacts {
     neverPreempts: pod.spec?.preemptionPolicy === "Never",
     finalizers: pod.metadata?.finalizers ?? [],
     ...placementFacts(pod),
-    ...neighbourFacts(pod),
+    ...podAffinityFacts(pod),
   };
 }
 

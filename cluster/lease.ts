@@ -7,7 +7,7 @@
 import { randomUUID } from "node:crypto";
 import { hostname } from "node:os";
 import { ApiError, type Api } from "./api.ts";
-import { lives } from "./pid.ts";
+import { isRunning } from "./pid.ts";
 
 const PATH = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases";
 const NAME = "cluster-migration";
@@ -25,7 +25,7 @@ interface Lease {
   };
 }
 
-export interface Held {
+export interface HeldLease {
   release(): Promise<void>;
 }
 
@@ -41,7 +41,7 @@ export interface AcquireOptions {
 }
 
 /** Waits for the lease, takes it and renews it until released. */
-export async function acquireLease(api: Api, options: AcquireOptions): Promise<Held> {
+export async function acquireLease(api: Api, options: AcquireOptions): Promise<HeldLease> {
   const identity = `${hostname()}/${process.pid}/${randomUUID().slice(0, 8)}/${options.what}`;
   let reported = false;
   const watched = { renewTime: "", since: performance.now() };
@@ -98,7 +98,7 @@ function isFree(lease: Lease, unchangedMs: number): boolean {
   const renewed = lease.spec?.renewTime === undefined ? 0 : new Date(lease.spec.renewTime).getTime();
   if (Date.now() > renewed + duration * STALE_DURATIONS) return true;
   const [host, pid] = holder.split("/");
-  return host === hostname() && !lives(Number(pid));
+  return host === hostname() && !isRunning(Number(pid));
 }
 
 async function tryWrite(api: Api, current: Lease | null, identity: string): Promise<boolean> {

@@ -1,5 +1,5 @@
 /** Whether a local process exists. EPERM means that it does, and belongs to another user. */
-export function lives(pid: number): boolean {
+export function isRunning(pid: number): boolean {
   try {
     process.kill(pid, 0);
     return true;

@@ -21,7 +21,7 @@ export interface StackEngine {
     readonly secrets: readonly string[];
   }>;
   /** Imports existing resources into the state. This stack update reads them and changes none. */
-  take(importFile: string): Promise<void>;
+  importResources(importFile: string): Promise<void>;
   /** Replaces the state. The engine drops every pending operation as it does so. */
   replace(stateFile: string): Promise<void>;
   /** Refreshes the state of these resources without changing them. @param urns  at least one */
@@ -81,7 +81,7 @@ export class PulumiCli implements StackEngine {
     await this.#run(["config", "set-all", "--path", ...pairs, ...this.#stack, ...this.#configFile]);
   }
 
-  async take(importFile: string): Promise<void> {
+  async importResources(importFile: string): Promise<void> {
     const flags = ["--yes", "--skip-preview", "--protect=false", "--generate-code=false"];
     await this.#run(["import", "--file", importFile, ...flags, ...this.#stack, ...this.#configFile], {
       seconds: IMPORT_SECONDS,

@@ -89,7 +89,7 @@ export function placementFacts(
     nodeSelector: spec?.nodeSelector ?? {},
     requiredAffinity: required === undefined ? null : nodeTerms(required),
     claims: [...volumes.flatMap((volume) => volume.persistentVolumeClaim?.claimName ?? []), ...own],
-    ...(own.length === 0 ? {} : { ownClaims: own }),
+    ...(own.length === 0 ? {} : { ephemeralClaims: own }),
     hostPorts: hostPorts(pod),
   };
 }

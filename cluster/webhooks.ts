@@ -6,7 +6,7 @@ import type {
   V1ValidatingWebhookConfiguration,
 } from "@kubernetes/client-node";
 import type { LabelSelector, WebhookFacts } from "../analysis/inventory.ts";
-import { selectorFacts } from "./neighbours.ts";
+import { selectorFacts } from "./pod-affinity.ts";
 
 export type WebhookConfiguration = V1MutatingWebhookConfiguration | V1ValidatingWebhookConfiguration;
 

@@ -9,14 +9,14 @@ import { readApiCallers } from "./api-callers.ts";
 import type { Api } from "./api.ts";
 import { readArtefacts } from "./artefacts.ts";
 import { AwsAccess } from "./aws/access.ts";
-import { askDns, DnsAccess } from "./dns.ts";
+import { queryDns, DnsAccess } from "./dns.ts";
 import { EtcdAccess, EtcdTool, readEtcd } from "./etcd/tool.ts";
 import { readInventory } from "./inventory.ts";
 import { readKubeadmConfig } from "./kubeadm.ts";
 import { LoadAccess, readLoad } from "./prometheus.ts";
 import { servedNames } from "./served-names.ts";
 import { listens } from "./talos/machines.ts";
-import { readCandidate, readTalos, TalosAccess, Talosctl } from "./talos/talosctl.ts";
+import { readNewMachineConfig, readTalos, TalosAccess, Talosctl } from "./talos/talosctl.ts";
 import { readTokens } from "./talos/tokens.ts";
 
 /** How to reach the parts outside the Kubernetes API. Each key is the name of a need. */
@@ -105,7 +105,7 @@ const READERS: Readonly<Record<Readable, Reader>> = {
     aws?.namePart === undefined
       ? undefined
       : { named: await (await awsReader()).readNamedBy(aws, aws.namePart, signal) },
-  dns: async ({ reads: { dns }, signal }) => dns && { dns: await askDns(dns, signal) },
+  dns: async ({ reads: { dns }, signal }) => dns && { dns: await queryDns(dns, signal) },
 
   etcd: async ({ reads, signal, onFailure }, needs) => {
     if (reads.etcd === undefined) return undefined;
@@ -118,7 +118,7 @@ const READERS: Readonly<Record<Readable, Reader>> = {
 
   talos: async ({ reads: { talos }, signal }) => talos && { talos: await readTalos(talos, signal) },
   candidate: async ({ reads: { candidate }, signal }) =>
-    candidate === undefined ? undefined : { candidate: await readCandidate(candidate, signal) },
+    candidate === undefined ? undefined : { candidate: await readNewMachineConfig(candidate, signal) },
   load: async ({ reads: { load }, signal }) => load && { load: await readLoad(load, signal) },
   tokens: async ({ reads: { tokens }, api, signal }) =>
     api &&

@@ -5,7 +5,7 @@
 import { parseArgs } from "node:util";
 import { z } from "zod";
 import { ARTEFACT } from "../analysis/artefacts/artefacts.ts";
-import { checkArtefact, ARTEFACT_NAMES, Expectation } from "../analysis/conditions/artefact.ts";
+import { artefactFindings, ARTEFACT_NAMES, Expectation } from "../analysis/conditions/artefact.ts";
 import { describe, type Finding } from "../analysis/finding.ts";
 import { latestEvidence } from "./runtime/evidence.ts";
 import { sha256 } from "./runtime/files.ts";
@@ -31,7 +31,7 @@ const Evidence = z.object({
 const Nodes = z.array(z.object({ name: z.string(), kubeletVersion: z.string() }));
 
 /** Every problem of every artefact; the subject begins with the artefact's name. */
-export async function checkFolder(out: string): Promise<Finding[]> {
+export async function artefactFolderFindings(out: string): Promise<Finding[]> {
   const evidence = (await latestEvidence(out)).map((one) => ({
     file: one.file,
     ...Evidence.parse(one.body),
@@ -69,7 +69,7 @@ export async function checkFolder(out: string): Promise<Finding[]> {
     const text = found[name]?.text;
     const changed = text !== undefined && written !== sha256(text);
     return [
-      ...checkArtefact(found[name] ?? null, expectation, live),
+      ...artefactFindings(found[name] ?? null, expectation, live),
       ...(changed
         ? [
             ARTEFACT(
@@ -91,7 +91,7 @@ async function main(): Promise<number> {
     process.stdout.write(HELP);
     return 0;
   }
-  const findings = await checkFolder(values.out);
+  const findings = await artefactFolderFindings(values.out);
   for (const finding of findings) process.stdout.write(`${describe(finding)}\n`);
   const broken = ARTEFACT_NAMES.filter((name) =>
     findings.some((finding) => finding.subject.split(" ")[0] === name),

@@ -8,9 +8,9 @@ import { DocumentSchema, type CommandDocument } from "../analysis/documents/comm
 import { describe, type Finding } from "../analysis/finding.ts";
 import { parseJson } from "../analysis/support/json.ts";
 import { errorText } from "../analysis/support/text.ts";
-import { ConnectError, openCluster, unreachable } from "../cluster/connect.ts";
+import { ConnectError, openCluster, connectionFinding } from "../cluster/connect.ts";
 import { Interrupted } from "../cluster/interrupt.ts";
-import { awayFor } from "../cluster/patience.ts";
+import { transientFinding } from "../cluster/retry.ts";
 import { parseStrict } from "../config/problems.ts";
 import { COMMANDS } from "./registry.ts";
 import { Refusal } from "./runtime/context.ts";
@@ -74,7 +74,7 @@ function failureBody(error: unknown): Body {
   if (error instanceof Interrupted)
     return { verdict: "interrupted", summary: error.message, findings: [], seen: {} };
   const known: Finding | undefined =
-    error instanceof ConnectError ? error.finding : (unreachable(error) ?? awayFor(error));
+    error instanceof ConnectError ? error.finding : (connectionFinding(error) ?? transientFinding(error));
   if (known !== undefined) return { verdict: "refused", summary: known.message, findings: [known], seen: {} };
   const detail = error instanceof Error ? (error.stack ?? error.message) : String(error);
   return { verdict: "failed", summary: errorText(error), findings: [], seen: { detail } };

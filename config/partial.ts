@@ -1,6 +1,6 @@
 /** Applies rules that span several settings to a config that is partly missing or malformed. */
 import type { z } from "zod";
-import { Broken } from "../analysis/support/each-sound.ts";
+import { InvalidSetting } from "../analysis/support/valid-settings.ts";
 import type { Finding } from "../analysis/finding.ts";
 
 /**
@@ -25,7 +25,7 @@ export function partialConfigFindings<T extends z.ZodType>(
     try {
       return rule(settings);
     } catch (error) {
-      if (error instanceof Broken) return [];
+      if (error instanceof InvalidSetting) return [];
       throw error;
     }
   });
@@ -40,7 +40,7 @@ function guarded<T extends object>(value: T, at: readonly string[], broken: Read
       const part: unknown = Reflect.get(target, key);
       if (typeof key === "symbol") return part;
       const path = [...at, key];
-      if (broken.has(keyOf(path))) throw new Broken();
+      if (broken.has(keyOf(path))) throw new InvalidSetting();
       return typeof part === "object" && part !== null ? guarded(part, path, broken) : part;
     },
   });

@@ -316,5 +316,5 @@ export const VpcConfig = z.strictObject({
 
 export type VpcConfig = z.output<typeof VpcConfig>;
 export type PoolConfig = VpcConfig["pools"][number];
-export type PlaceConfig = VpcConfig["old"];
+export type NetworkConfig = VpcConfig["old"];
 export type Purchase = (typeof PURCHASES)[number];

@@ -140,7 +140,9 @@ function declareForward(program: Program, stage: Stage, before: readonly pulumi.
   const begun = [record.resource];
   const after = [...begun, ...frame.done];
   const { world } = args;
-  frame.waitFor(plan.declare?.({ stage, provider, begun, after, world, recorded, returning: false }) ?? []);
+  frame.waitFor(
+    plan.declare?.({ stage, provider, afterRecord: begun, after, world, recorded, returning: false }) ?? [],
+  );
   stage.after?.(frame);
   const check = declareCheck(args, stage, settled, [record.resource, ...frame.done]);
   commands.push(gate, ...frame.commands, check);
@@ -165,7 +167,15 @@ function declareReturn(program: Program, stage: Stage, before: readonly pulumi.R
   };
   undo("before");
   const { world } = args;
-  const declared = plan.declare?.({ stage, provider, begun: after, after, world, recorded, returning: true });
+  const declared = plan.declare?.({
+    stage,
+    provider,
+    afterRecord: after,
+    after,
+    world,
+    recorded,
+    returning: true,
+  });
   after = [...after, ...(declared ?? [])];
   undo("after");
   const gate = declareGate(args, stage, true, before);

@@ -10,9 +10,9 @@ import { nearest } from "../analysis/support/suggest.ts";
 import type { StackConfig } from "../config/stack.ts";
 import { factsOf } from "./facts.ts";
 import { planOf } from "./registry.ts";
-import { tell } from "./tell.ts";
+import { reportStage } from "./report.ts";
 import { STAGE_UNKNOWN } from "./transition.ts";
-import { ownProblems } from "./upgrade/settings.ts";
+import { configOnlyFindings } from "./upgrade/settings.ts";
 import { possibleStages } from "./upgrade/order.ts";
 
 export interface OfflineQuestion {
@@ -47,7 +47,7 @@ export async function askOffline({ config, world }: OfflineQuestion): Promise<Of
   if (!facts.decided && config.plan === "upgrade") {
     const names = possibleStages(config.stage);
     const unknown = names.includes(config.stage) ? [] : [unknownStage(config.stage, names)];
-    const wrong = [...unknown, ...ownProblems(config.upgrade)];
+    const wrong = [...unknown, ...configOnlyFindings(config.upgrade)];
     if (wrong.length > 0) return only(wrong);
     return only([], world === null ? [] : [unknownCluster(facts.missing)]);
   }
@@ -57,7 +57,7 @@ export async function askOffline({ config, world }: OfflineQuestion): Promise<Of
   const target = names.indexOf(config.stage);
   if (target === -1) return only([unknownStage(config.stage, names)]);
   if (world === null) return only([]);
-  const report = tell(made.plan, { kind: "forward", resumes: false, target, undo: [] }, world);
+  const report = reportStage(made.plan, { kind: "forward", resumes: false, target, undo: [] }, world);
   return {
     lines: report.lines,
     findings: [...findings, ...report.refusals, ...report.warnings],

@@ -30,7 +30,7 @@ export interface Declaration {
    * Dependencies for resources that need not wait for the stage's `before` commands: only the record. It is the same resource
    * at every stage, so unchanged resources keep their dependencies and the engine does not rewrite its state for each of them.
    */
-  readonly begun: readonly pulumi.Resource[];
+  readonly afterRecord: readonly pulumi.Resource[];
   /** Dependencies for all other resources: the record and the stage's `before` commands. */
   readonly after: readonly pulumi.Resource[];
   /** The world as this preview read it. */
@@ -51,7 +51,7 @@ export interface PlanDefinition {
   /** Config problems that do not depend on the cluster. */
   readonly findings: readonly Finding[];
   /** The plan has resources that cannot simply be created again after an interrupted `up`. */
-  readonly makesOnce: boolean;
+  readonly needsStackState: boolean;
   /** Builds the plan for one cluster, or returns every config problem for that cluster. */
   readonly make: (facts: CarriedFacts) => PlanResult;
 }

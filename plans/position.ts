@@ -22,14 +22,14 @@ const RECORD_LOST = defineRule({
 });
 
 /** The stack's outputs from its last update. */
-export interface OwnOutputs {
+export interface LastOutputs {
   readonly stage: string | null;
   /** The attempt number of the last finished `up`. */
   readonly attempt: number | null;
   readonly facts: CarriedFacts | null;
 }
 
-export function positionOf(own: OwnOutputs, record: StageRecord | null): Position {
+export function positionOf(own: LastOutputs, record: StageRecord | null): Position {
   const unfinished = record !== null && record.came === "back" && record.attempt !== own.attempt;
   return { applied: own.stage, begun: record?.stage ?? null, undoing: unfinished ? record.undone : [] };
 }
@@ -51,7 +51,7 @@ export function recordFindings(
 }
 
 /** A deleted record is still in the stack's state, and the engine's own error about it explains little. */
-export function lostRecordFindings(own: OwnOutputs, record: StageRecord | null): Finding[] {
+export function lostRecordFindings(own: LastOutputs, record: StageRecord | null): Finding[] {
   if (own.stage === null || record !== null) return [];
   return [
     RECORD_LOST(

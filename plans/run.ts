@@ -10,9 +10,9 @@ import type { Inventory } from "../analysis/inventory.ts";
 import { counted } from "../analysis/support/text.ts";
 import type { Need, World } from "../analysis/world.ts";
 import type { Api } from "../cluster/api.ts";
-import { ConnectError, isUntrusted, openCluster, unreachable } from "../cluster/connect.ts";
+import { ConnectError, isUntrusted, openCluster, connectionFinding } from "../cluster/connect.ts";
 import { readInventory } from "../cluster/inventory.ts";
-import { awayFor, passes, patiently } from "../cluster/patience.ts";
+import { transientFinding, isTransient, withRetries } from "../cluster/retry.ts";
 import { PulumiCli } from "../cluster/pulumi.ts";
 import { readRecord } from "../cluster/record.ts";
 import { readWorld } from "../cluster/world.ts";
@@ -21,7 +21,7 @@ import { parseStackConfig, type StackConfig } from "../config/stack.ts";
 import { composeStack, type StackOutputs } from "./compose.ts";
 import { etcdIdentity, etcdUnseen } from "./etcd.ts";
 import { CarriedFacts, factsOf } from "./facts.ts";
-import { readStackState, STATE_NOT_READ } from "./pending.ts";
+import { readStackState, STATE_NOT_READ } from "./state.ts";
 import type { Plan, PlanDefinition } from "./plan.ts";
 import { planOf } from "./registry.ts";
 import {
@@ -30,10 +30,10 @@ import {
   nextRecord,
   positionOf,
   recordFindings,
-  type OwnOutputs,
+  type LastOutputs,
 } from "./position.ts";
 import { backGate } from "./stage.ts";
-import { tell } from "./tell.ts";
+import { reportStage } from "./report.ts";
 import { decide, type Transition } from "./transition.ts";
 
 /**
@@ -55,7 +55,7 @@ export async function run(): Promise<StackOutputs> {
   const [own, cluster, state] = await Promise.all([
     outputs,
     readCluster(config, outputs).catch(refuseIfUnreachable),
-    definition.makesOnce
+    definition.needsStackState
       ? readStackState(new PulumiCli({ stack }, signal), pulumi.getStack())
       : STATE_NOT_READ,
   ]);
@@ -81,7 +81,7 @@ export async function run(): Promise<StackOutputs> {
   refuse(conflicts.filter(blocks));
 
   for (const lost of lostRecordFindings(own, cluster.record)) await pulumi.log.warn(describe(lost));
-  const report = tell(plan, transition, world);
+  const report = reportStage(plan, transition, world);
   if (pulumi.runtime.isDryRun()) await pulumi.log.info(report.lines.join("\n"));
   refuse(report.refusals);
   const warnings = [...definition.findings, ...state.findings, ...conflicts, ...readWarnings].filter(
@@ -126,7 +126,7 @@ function readConfig(): StackConfig {
 }
 
 /** Reads the outputs of the stack's last update, also during a preview. A new stack has none. */
-async function readOwnOutputs(stack: string): Promise<OwnOutputs> {
+async function readOwnOutputs(stack: string): Promise<LastOutputs> {
   const self = new pulumi.StackReference(stack);
   const [stage, attempt, facts] = await Promise.all([
     self.getOutputDetails("stage"),
@@ -148,7 +148,7 @@ interface Cluster {
 }
 
 /** This read comes before the rest of the world, because the stages and their needs depend on it. */
-async function readCluster(config: StackConfig, outputs: Promise<OwnOutputs>): Promise<Cluster> {
+async function readCluster(config: StackConfig, outputs: Promise<LastOutputs>): Promise<Cluster> {
   const api = openCluster(config.cluster);
   const read = () => Promise.all([readInventory(api), readRecord(api)]);
   const [inventory, record] = await read().catch(
@@ -158,9 +158,9 @@ async function readCluster(config: StackConfig, outputs: Promise<OwnOutputs>): P
 }
 
 /** A stack that has reached its cluster before waits for it. On a new stack a wrong address is the likelier cause. */
-async function waitForApi<T>(error: unknown, retry: () => Promise<T>, own: OwnOutputs): Promise<T> {
-  if (!passes(error) || isUntrusted(error) || own.stage === null) throw error;
-  return await patiently({ now, signal, progress: (line) => void pulumi.log.info(line) }, retry);
+async function waitForApi<T>(error: unknown, retry: () => Promise<T>, own: LastOutputs): Promise<T> {
+  if (!isTransient(error) || isUntrusted(error) || own.stage === null) throw error;
+  return await withRetries({ now, signal, progress: (line) => void pulumi.log.info(line) }, retry);
 }
 
 /** The needs of the target stage and of the stages that are undone, as far as a preview reads them. */
@@ -181,7 +181,7 @@ async function readForPreview(
   plan: Plan,
   transition: Transition,
   { api, inventory }: Cluster,
-  own: OwnOutputs,
+  own: LastOutputs,
 ): Promise<{ world: World; readWarnings: Finding[] }> {
   const readWarnings: Finding[] = [];
   const world = await readWorld(previewNeeds(plan, transition), {
@@ -204,7 +204,8 @@ async function readForPreview(
 
 /** An unreachable part of the world ends the preview with one finding. */
 function refuseIfUnreachable(error: unknown): never {
-  const finding = error instanceof ConnectError ? error.finding : (unreachable(error) ?? awayFor(error));
+  const finding =
+    error instanceof ConnectError ? error.finding : (connectionFinding(error) ?? transientFinding(error));
   if (finding === undefined) throw error;
   throw refusal([finding]);
 }

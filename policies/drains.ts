@@ -1,8 +1,8 @@
 /** Matches a command that empties nodes with the gate conditions that cover the same nodes. */
 import { z } from "zod";
-import { Apart, Selected } from "../analysis/conditions/vpc/selection.ts";
+import { GroupsBySide, Selected } from "../analysis/conditions/vpc/selection.ts";
 import { groupsOf, MemberGroups } from "../analysis/etcd/machines.ts";
-import { carries } from "../analysis/vpc/select.ts";
+import { hasLabels } from "../analysis/vpc/select.ts";
 import type { CommandTraits } from "../commands/registry.ts";
 import { nodesOf, type GateRequirement, type DocumentedCommand } from "./documents.ts";
 
@@ -30,7 +30,9 @@ const nodes: Match = (command, requirements) => {
 };
 
 const GateWorkers = z.object(Selected.shape);
-const CommandWorkers = GateWorkers.pick({ vpc: true, labels: true }).extend({ apart: Apart.optional() });
+const CommandWorkers = GateWorkers.pick({ vpc: true, labels: true }).extend({
+  apart: GroupsBySide.optional(),
+});
 
 const workers: Match = ({ document: { spec } }, requirements) => {
   const condition = spec["evict"] === false ? "workers-empty" : "workers-drainable";
@@ -43,7 +45,7 @@ const workers: Match = ({ document: { spec } }, requirements) => {
     gates.some(
       ({ vpc, labels, groups }) =>
         vpc === drained.vpc &&
-        carries(drained, labels) &&
+        hasLabels(drained, labels) &&
         (groups === undefined || allIn(drained.apart?.from ?? [], groups)),
     );
   return { nodes: `the workers in VPC ${String(spec["vpc"])}`, condition, gated };

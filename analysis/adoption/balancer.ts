@@ -48,7 +48,7 @@ export interface BalancerConfig {
 const DEFAULT_IDLE_SECONDS = 350;
 
 /** @param path  the path of `config` in the stack's config */
-export function successorFindings(old: ExistingBalancer, config: BalancerConfig, path: string): Finding[] {
+export function newBalancerFindings(old: ExistingBalancer, config: BalancerConfig, path: string): Finding[] {
   const { name, attributes } = old;
   const differences: {
     key: keyof BalancerConfig;

@@ -5,8 +5,8 @@
 
 import { z } from "zod";
 import { defineRule, type Finding } from "../finding.ts";
-import { checkRollout } from "./rollout.ts";
-import { namesWord } from "./runbook-check.ts";
+import { rolloutFindings } from "./rollout.ts";
+import { containsWord } from "./runbook-findings.ts";
 import { didYouMean } from "../support/suggest.ts";
 import { readVersion } from "../versions/versions.ts";
 import { parseJson } from "../support/json.ts";
@@ -31,7 +31,7 @@ export interface LiveVersions {
 const versionsSchema = z.object({ server: z.string(), nodes: z.record(z.string(), z.string()) });
 
 /** `versions.json`: `{"server": "v1.x.y", "nodes": {"<node>": "<kubelet version>"}}`. */
-export function checkVersionsFile(text: string, live: LiveVersions): Finding[] {
+export function versionsFileFindings(text: string, live: LiveVersions): Finding[] {
   const file = "versions.json";
   const json = parseJson(text);
   if (!json.ok) return [ARTEFACT(file, `is not valid JSON: ${json.why}`)];
@@ -99,7 +99,7 @@ export interface OneNode {
 }
 
 /** `cordon.txt`: the node list right after the cordon. Only this node may be SchedulingDisabled. */
-export function checkCordonFile(text: string, { node, nodes }: OneNode): Finding[] {
+export function cordonFileFindings(text: string, { node, nodes }: OneNode): Finding[] {
   const file = "cordon.txt";
   const rows = readNodeTable(text);
   if (rows.length === 0)
@@ -134,7 +134,7 @@ export function checkCordonFile(text: string, { node, nodes }: OneNode): Finding
 }
 
 /** `cordon-note.txt`: one line that says that a cordon leaves running pods alone. */
-export function checkCordonNote(text: string): Finding[] {
+export function cordonNoteFindings(text: string): Finding[] {
   const file = "cordon-note.txt";
   const repair =
     'write one line, e.g. "cordon stops new pods from being scheduled and leaves running pods alone"';
@@ -162,7 +162,7 @@ export interface DrainExpectation {
 }
 
 /** `drain.txt`: names the node, lists the evictions, ends with `node/<name> drained`. */
-export function checkDrainFile(text: string, { node, evicted }: DrainExpectation): Finding[] {
+export function drainFileFindings(text: string, { node, evicted }: DrainExpectation): Finding[] {
   const file = "drain.txt";
   const repair = `drain ${node} completely and save the whole output`;
   const lines = nonBlank(text);
@@ -197,7 +197,7 @@ export interface PlacementExpectation extends OneNode {
 }
 
 /** `after-drain.txt`: the pod list after the drain. All replicas must run on other nodes. */
-export function checkAfterDrainFile(
+export function afterDrainFileFindings(
   text: string,
   { node, nodes, replicas }: PlacementExpectation,
 ): Finding[] {
@@ -212,7 +212,7 @@ export function checkAfterDrainFile(
     );
   }
   // Match whole words, so that node-1 does not match node-10.
-  const still = lines.filter((line) => namesWord(line, node));
+  const still = lines.filter((line) => containsWord(line, node));
   if (still.length > 0)
     findings.push(
       ARTEFACT(file, `names the drained ${node}: ${still[0] ?? ""}`, {
@@ -220,7 +220,7 @@ export function checkAfterDrainFile(
       }),
     );
   const others = nodes.filter((name) => name !== node);
-  const placed = lines.filter((line) => others.some((name) => namesWord(line, name)));
+  const placed = lines.filter((line) => others.some((name) => containsWord(line, name)));
   if (placed.length < Math.min(lines.length, replicas)) {
     const missing = placed.length === 0 ? "names no other node" : "has lines without a node's name";
     findings.push(ARTEFACT(file, missing, { repair: "list the pods with -o wide to show their nodes" }));
@@ -229,18 +229,18 @@ export function checkAfterDrainFile(
 }
 
 /** `uncordon.txt`: the output of `kubectl uncordon` for this node. */
-export function checkUncordonFile(text: string, { node }: { readonly node: string }): Finding[] {
+export function uncordonFileFindings(text: string, { node }: { readonly node: string }): Finding[] {
   const wanted = [`node/${node} uncordoned`, `node/${node} already uncordoned`];
   if (nonBlank(text).some((line) => wanted.includes(line))) return [];
   const repair = `uncordon ${node} and save the output`;
   return [ARTEFACT("uncordon.txt", `has no line "node/${node} uncordoned"`, { repair })];
 }
 
-/** `rollout.json`: see `checkRollout`. */
-export function checkRolloutFile(text: string, nodes: readonly string[]): Finding[] {
+/** `rollout.json`: see `rolloutFindings`. */
+export function rolloutFileFindings(text: string, nodes: readonly string[]): Finding[] {
   const json = parseJson(text);
   if (!json.ok) return [ARTEFACT("rollout.json", `is not valid JSON: ${json.why}`)];
-  return checkRollout(json.value, nodes).map((finding) => ({
+  return rolloutFindings(json.value, nodes).map((finding) => ({
     ...finding,
     subject: `rollout.json ${finding.subject}`,
   }));

@@ -30,7 +30,7 @@ export interface RolloutOptions {
   readonly canary?: string;
   /** The sizes of batch1, batch2, …; a final batch takes the remaining nodes. Cannot be combined with `lists`. */
   readonly sizes?: readonly number[];
-  /** The node names of batch1, batch2, …, which {@link checkRollout} validates. Requires `canary`. */
+  /** The node names of batch1, batch2, …, which {@link rolloutFindings} validates. Requires `canary`. */
   readonly lists?: readonly (readonly string[])[];
   readonly verify?: readonly string[];
 }
@@ -144,7 +144,7 @@ const ROLLOUT_SHAPE = defineRule({
 });
 
 /** Validates a parsed `rollout.json`, or a newly planned rollout, against the cluster's nodes. */
-export function checkRollout(rollout: unknown, nodeNames: readonly string[]): Finding[] {
+export function rolloutFindings(rollout: unknown, nodeNames: readonly string[]): Finding[] {
   const parsed = rolloutSchema.safeParse(rollout);
   if (!parsed.success) {
     return parsed.error.issues.map((issue) =>

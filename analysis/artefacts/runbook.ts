@@ -6,7 +6,7 @@
  */
 
 import { SKEW_RULE, skewWindow } from "../versions/skew.ts";
-import { type Rollout, checkRollout } from "./rollout.ts";
+import { type Rollout, rolloutFindings } from "./rollout.ts";
 import { formatMinor, formatVersion, minorOf, parseVersion } from "../versions/versions.ts";
 
 export interface RunbookNode {
@@ -42,7 +42,7 @@ export function renderRunbook(facts: RunbookFacts): string {
   if (nodes.length === 0) throw new RangeError("a runbook needs at least one node");
   if (facts.serverVersions.length === 0)
     throw new RangeError("a runbook needs the version of at least one API server");
-  const wrong = checkRollout(
+  const wrong = rolloutFindings(
     rollout,
     nodes.map(({ name }) => name),
   )[0];

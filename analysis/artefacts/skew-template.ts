@@ -51,7 +51,7 @@ export function fillSkewTemplate(template: unknown): SkewResult {
 }
 
 /** Checks a completed document against its own `apiserver`. */
-export function checkSkewDocument(document: unknown): Finding[] {
+export function skewDocumentFindings(document: unknown): Finding[] {
   const read = readDocument(document);
   const findings = [...read.findings];
   for (const [key, given] of Object.entries(read.answers ?? {})) {

@@ -15,7 +15,7 @@ const REPLICATED_KINDS: ReadonlySet<string> = new Set([
 ]);
 
 export type PodReference = Pick<PodFacts, "controller" | "namespace"> &
-  Partial<Pick<PodFacts, "name" | "claims" | "ownClaims">>;
+  Partial<Pick<PodFacts, "name" | "claims" | "ephemeralClaims">>;
 
 /** Finds pods whose volumes prevent a replacement from starting on another node. */
 export class NodeBoundVolumes {
@@ -53,11 +53,11 @@ export class NodeBoundVolumes {
    * uses it. A StatefulSet's claims are not shared: each is named after the template and its pod (Kubernetes docs,
    * StatefulSets, Stable Storage).
    */
-  #sharesVolume({ namespace, name, claims = [], ownClaims = [] }: PodReference): boolean {
+  #sharesVolume({ namespace, name, claims = [], ephemeralClaims = [] }: PodReference): boolean {
     return claims.some(
       (claim) =>
         this.#oneNode.has(keyOf({ namespace, name: claim })) &&
-        !ownClaims.includes(claim) &&
+        !ephemeralClaims.includes(claim) &&
         !claim.endsWith(`-${name}`),
     );
   }

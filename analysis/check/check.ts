@@ -39,7 +39,7 @@ export function check<A extends Action, Needs extends Part = never>(
       const result = judge(world as Parameters<typeof judge>[0], question as QuestionFor<A>, stageDeletes);
       const outcome = "missing" in result ? result : { findings: result, missing: [] };
       // An object of a kind that is in no file could cause a further finding.
-      const partial = world.objectsInPart === true && needs.some((part) => part === "objects");
+      const partial = world.objectsIncomplete === true && needs.some((part) => part === "objects");
       return partial ? { ...outcome, missing: [...outcome.missing, sourceOf("objects")] } : outcome;
     },
   };

@@ -37,7 +37,7 @@ const VOLUME_RELEASED = defineRule({
 const keyOf = ({ namespace, name }: { readonly namespace: string; readonly name: string }): string =>
   `${namespace}/${name}`;
 
-function deletionFindings({ inventory, objectsInPart }: World, names: readonly string[]): Outcome {
+function deletionFindings({ inventory, objectsIncomplete }: World, names: readonly string[]): Outcome {
   const { claims = [], volumes = [] } = inventory;
   const missing: string[] = [];
   const known = new Map(claims.map((claim) => [keyOf(claim), claim]));
@@ -48,7 +48,7 @@ function deletionFindings({ inventory, objectsInPart }: World, names: readonly s
       return [CLAIM_UNKNOWN(subject, `does not exist${didYouMean(name, known.keys())}`)];
     const volume = volumes.find((one) => one.name === claim.volume);
     // If a complete dump lacks the volume, there is no data to lose.
-    if (volume === undefined && claim.volume !== null && objectsInPart === true)
+    if (volume === undefined && claim.volume !== null && objectsIncomplete === true)
       missing.push(`the volume of ${name}: kubectl get persistentvolumes ${claim.volume} -o json`);
     return volume === undefined || volume.reclaimPolicy === "Retain"
       ? []

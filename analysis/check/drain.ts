@@ -2,11 +2,11 @@
 import { budgetFindings } from "../budgets/findings.ts";
 import { comebackFindings } from "../placement/comeback.ts";
 import { bucketsOn } from "../drain/on-nodes.ts";
-import { endFindings, silentNodeFindings } from "../drain/termination.ts";
+import { terminationFindings, unreachableNodeFindings } from "../drain/termination.ts";
 import { drainFindings } from "../drain/filters.ts";
 import type { Inventory, PodFacts } from "../inventory.ts";
 import { localTrafficFindings } from "../traffic/local-traffic.ts";
-import { roomFindings } from "../placement/findings.ts";
+import { placementFindings } from "../placement/findings.ts";
 import { serviceGapFindings } from "../traffic/service-gaps.ts";
 import { webhookFindings } from "../traffic/webhooks.ts";
 import { check, type Check } from "./check.ts";
@@ -57,13 +57,13 @@ export const DRAIN_CHECKS: readonly Check[] = [
     comebackFindings(inventory, evictedPods(inventory, question)),
   ),
   check("room", ["drain"], ["nodes", "pods", "workloads"], ({ inventory }, question) =>
-    roomFindings(inventory, question.nodes, evictedPods(inventory, question)),
+    placementFindings(inventory, question.nodes, evictedPods(inventory, question)),
   ),
   check("silent-nodes", ["drain"], ["nodes", "pods", "workloads"], ({ inventory }, question) =>
-    silentNodeFindings(inventory, awaitedPods(inventory, question)),
+    unreachableNodeFindings(inventory, awaitedPods(inventory, question)),
   ),
   check("endings", ["drain"], ["pods", "workloads", "budgets"], ({ inventory }, question) =>
-    endFindings(inventory, evictedPods(inventory, question), awaitedPods(inventory, question)),
+    terminationFindings(inventory, evictedPods(inventory, question), awaitedPods(inventory, question)),
   ),
   check(
     "services",

@@ -1,9 +1,9 @@
 /** Checks that nothing depends on nodes whose instances are about to be terminated. */
 import { nodeEmpty } from "../conditions/drains.ts";
-import { endingTargetFindings } from "../traffic/terminating-targets.ts";
+import { terminatingTargetFindings } from "../traffic/terminating-targets.ts";
 import { VOLUME_ATTACHED } from "../conditions/vpc/workers.ts";
-import { placesKnown } from "../vpc/select.ts";
-import { serviceEndFindings } from "../traffic/service-gaps.ts";
+import { providerIdsKnown } from "../vpc/select.ts";
+import { serviceOutageFindings } from "../traffic/service-gaps.ts";
 import { check, type Check } from "./check.ts";
 
 export const END_CHECKS: readonly Check[] = [
@@ -11,7 +11,7 @@ export const END_CHECKS: readonly Check[] = [
     nodeEmpty.judge(world, { nodes, acknowledge: [] }),
   ),
   check("services", ["end-nodes"], ["pods", "services", "endpoints"], ({ inventory }, { nodes }) =>
-    serviceEndFindings(inventory, nodes),
+    serviceOutageFindings(inventory, nodes),
   ),
   check("attachments", ["end-nodes"], ["attachments"], ({ inventory }, { nodes }) =>
     (inventory.attachments ?? [])
@@ -27,8 +27,8 @@ export const END_CHECKS: readonly Check[] = [
       ),
   ),
   check("targets", ["end-nodes"], ["nodes", "aws.targetGroups"], ({ inventory, aws }, { nodes }) =>
-    aws !== undefined && placesKnown(inventory)
-      ? endingTargetFindings(inventory, aws, nodes)
+    aws !== undefined && providerIdsKnown(inventory)
+      ? terminatingTargetFindings(inventory, aws, nodes)
       : { findings: [], missing: ["the nodes' provider ids"] },
   ),
 ];

@@ -5,7 +5,7 @@ import { missingParts } from "../parts.ts";
 import type { EtcdMemberFacts, World, WorldWith } from "../world.ts";
 import { quorumFindings, type QuorumStep } from "../etcd/quorum.ts";
 import { etcdToolFindings } from "../etcd/tools.ts";
-import { checkSnapshot, LONGEST_AGE_MINUTES } from "../etcd/snapshot.ts";
+import { snapshotFindings, LONGEST_AGE_MINUTES } from "../etcd/snapshot.ts";
 import { check, type Check, type Outcome } from "./check.ts";
 import type { QuestionFor } from "./question.ts";
 
@@ -97,17 +97,17 @@ function clusterIdFindings(endpoints: readonly EtcdMemberFacts[]): Finding[] {
 }
 
 /** Accepts a snapshot file without the evidence of the command that took it. */
-function snapshotFindings(
+function snapshotFileFindings(
   { inventory, snapshot, now }: WorldWith<"snapshot" | "now">,
   maxAgeMinutes: number,
 ): Finding[] {
   const { uid } = inventory.cluster;
-  return checkSnapshot({
+  return snapshotFindings({
     snapshot,
     now,
     maxAgeMinutes,
     ...(uid === "" ? {} : { clusterUid: uid }),
-    fileAlone: true,
+    fileOnly: true,
   });
 }
 
@@ -138,10 +138,10 @@ export const ETCD_CHECKS: readonly Check[] = [
   check("alarms", CHANGES, ["members"], alarmFindings),
   check("one-cluster", CHANGES, ["members"], ({ etcd = [] }) => clusterIdFindings(etcd)),
   check("snapshot", ["leave-member", "move-member", "reset-member"], ["snapshot", "now"], (world) =>
-    snapshotFindings(world, LONGEST_AGE_MINUTES),
+    snapshotFileFindings(world, LONGEST_AGE_MINUTES),
   ),
   check("snapshot", ["rely-on-snapshot"], ["snapshot", "now"], (world, question) => {
-    const findings = snapshotFindings(world, question.maxAgeMinutes);
+    const findings = snapshotFileFindings(world, question.maxAgeMinutes);
     const tools = toolFindings(world, question);
     return { ...tools, findings: [...findings, ...tools.findings] };
   }),

@@ -1,13 +1,13 @@
 /** Checks a target version against the control plane, new node pools, and objects that use removed labels or APIs. */
-import { apiserversOf } from "../versions/running.ts";
+import { apiServerVersions } from "../versions/running.ts";
 import { componentFindings } from "../versions/components.ts";
 import type { World } from "../world.ts";
 import { etcdUpgradeFindings } from "../etcd/upgrade.ts";
 import { defineRule, type Finding } from "../finding.ts";
 import { removedApiFindings } from "../versions/removed-apis.ts";
 import { removedLabelFindings } from "../versions/removed-labels.ts";
-import { checkNodePools } from "../versions/skew.ts";
-import { checkUpgradePath } from "../versions/upgrade-path.ts";
+import { nodePoolFindings } from "../versions/skew.ts";
+import { upgradePathFindings } from "../versions/upgrade-path.ts";
 import { readVersion, versionFromConfig } from "../versions/versions.ts";
 import { check, type Check } from "./check.ts";
 import type { QuestionFor } from "./question.ts";
@@ -24,8 +24,8 @@ function pathFindings({ inventory }: World, question: QuestionFor<"upgrade">): F
   const talosNodes = question.talosNodes ?? inventory.nodes.flatMap(({ talos }) => talos ?? []);
   const read = versionFromConfig(target, { current: inventory.cluster.serverVersion });
   if (!read.ok) return [UPGRADE_TARGET("upgrade.target", read.message, { repair: read.repair })];
-  return checkUpgradePath({
-    current: apiserversOf(inventory).map(({ version }) => version),
+  return upgradePathFindings({
+    current: apiServerVersions(inventory).map(({ version }) => version),
     target: read.version.text,
     kubelets: inventory.nodes.map(({ name, kubeletVersion }) => ({ name, version: kubeletVersion })),
     ...(kubeadm === undefined ? {} : { kubeadm }),
@@ -59,8 +59,8 @@ export const UPGRADE_CHECKS: readonly Check[] = [
     removalFindings(removedApiFindings, world, target),
   ),
   check("pool-versions", ["join-pools"], ["cluster"], ({ inventory }, { pools }) =>
-    checkNodePools(
-      apiserversOf(inventory).map(({ version }) => version),
+    nodePoolFindings(
+      apiServerVersions(inventory).map(({ version }) => version),
       pools.map(({ name, kubelet }) => ({ name, version: kubelet })),
     ),
   ),

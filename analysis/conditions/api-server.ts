@@ -68,7 +68,7 @@ export const apiClients = condition(
       const range = parseRange(text);
       return range !== null && known.some((one) => one !== null && contains(one, range));
     };
-    const allowed = groups.flatMap(({ admits = [] }) => admits.filter((one) => coversPort(one, port)));
+    const allowed = groups.flatMap(({ allows = [] }) => allows.filter((one) => coversPort(one, port)));
     return [...new Set(allowed.map(({ range }) => range))]
       .filter((range) => !isKnown(range))
       .map((range) =>

@@ -2,17 +2,17 @@
 import { z } from "zod";
 import {
   ARTEFACT,
-  checkAfterDrainFile,
-  checkCordonFile,
-  checkCordonNote,
-  checkDrainFile,
-  checkRolloutFile,
-  checkUncordonFile,
-  checkVersionsFile,
+  afterDrainFileFindings,
+  cordonFileFindings,
+  cordonNoteFindings,
+  drainFileFindings,
+  rolloutFileFindings,
+  uncordonFileFindings,
+  versionsFileFindings,
 } from "../artefacts/artefacts.ts";
 import type { Finding } from "../finding.ts";
-import { checkRunbook } from "../artefacts/runbook-check.ts";
-import { checkSkewDocument } from "../artefacts/skew-template.ts";
+import { runbookFindings } from "../artefacts/runbook-findings.ts";
+import { skewDocumentFindings } from "../artefacts/skew-template.ts";
 import { required } from "../unread.ts";
 import { condition } from "./condition.ts";
 import type { Artefact } from "../world.ts";
@@ -47,13 +47,13 @@ export const artefact = condition(
     const found = required(world.artefacts[expectation.name]);
     const { cluster, nodes } = world.inventory;
     const versions = Object.fromEntries(nodes.map((node) => [node.name, node.kubeletVersion]));
-    return checkArtefact(found, expectation, { server: cluster.serverVersion, nodes: versions });
+    return artefactFindings(found, expectation, { server: cluster.serverVersion, nodes: versions });
   },
   ["artefacts"],
 );
 
 /** @param found null when there is no such file */
-export function checkArtefact(
+export function artefactFindings(
   found: Artefact | null,
   expectation: ArtefactExpectation,
   live: ClusterVersions,
@@ -63,31 +63,31 @@ export function checkArtefact(
   const nodes = Object.keys(live.nodes);
   switch (expectation.name) {
     case "versions.json":
-      return checkVersionsFile(text, {
+      return versionsFileFindings(text, {
         nodes: live.nodes,
         ...(live.server === null ? {} : { server: live.server }),
       });
     case "cordon.txt":
-      return checkCordonFile(text, { node: expectation.node, nodes });
+      return cordonFileFindings(text, { node: expectation.node, nodes });
     case "cordon-note.txt":
-      return checkCordonNote(text);
+      return cordonNoteFindings(text);
     case "drain.txt":
       // A node may have had nothing to evict. The evicted pods are compared with the evidence instead.
-      return checkDrainFile(text, { node: expectation.node, evicted: [] });
+      return drainFileFindings(text, { node: expectation.node, evicted: [] });
     case "after-drain.txt":
-      return checkAfterDrainFile(text, { node: expectation.node, nodes, replicas: expectation.replicas });
+      return afterDrainFileFindings(text, { node: expectation.node, nodes, replicas: expectation.replicas });
     case "uncordon.txt":
-      return checkUncordonFile(text, { node: expectation.node });
+      return uncordonFileFindings(text, { node: expectation.node });
     case "skew.yaml":
       if (found.yaml?.ok !== true)
         return [ARTEFACT("skew.yaml", `is not valid YAML: ${found.yaml?.why ?? "it was not parsed"}`)];
-      return checkSkewDocument(found.yaml.value).map((finding) => ({
+      return skewDocumentFindings(found.yaml.value).map((finding) => ({
         ...finding,
         subject: `skew.yaml ${finding.subject}`,
       }));
     case "runbook.md":
-      return checkRunbook(text, { nodes, target: expectation.target });
+      return runbookFindings(text, { nodes, target: expectation.target });
     case "rollout.json":
-      return checkRolloutFile(text, nodes);
+      return rolloutFileFindings(text, nodes);
   }
 }

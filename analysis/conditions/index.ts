@@ -152,7 +152,7 @@ export const CONDITIONS = {
 export type ConditionName = keyof typeof CONDITIONS;
 
 /** A condition's name with parameters of the matching type. */
-export type Demand = {
+export type ConditionCall = {
   [Name in ConditionName]: {
     readonly condition: Name;
     readonly with: z.input<(typeof CONDITIONS)[Name]["params"]>;
@@ -160,13 +160,13 @@ export type Demand = {
 }[ConditionName];
 
 /** A condition with its parameters and the sentence that describes it to the user. */
-export type Requirement = Demand & { readonly says: string };
+export type Requirement = ConditionCall & { readonly says: string };
 
 /**
  * Returns why the condition does not hold, or one `NOT-DECIDED` finding if its input was not read. Throws for bad
  * parameters.
  */
-export function judge(world: World, requirement: Demand): readonly Finding[] {
+export function judge(world: World, requirement: ConditionCall): readonly Finding[] {
   // The cast is safe because the condition's own schema validates the parameters.
   const condition = CONDITIONS[requirement.condition] as unknown as Condition;
   const params = condition.params.parse(requirement.with);
@@ -177,6 +177,6 @@ export function judge(world: World, requirement: Demand): readonly Finding[] {
 }
 
 /** The parts that must be read before these requirements can be judged. */
-export function needsOf(requirements: readonly Demand[]): ReadonlySet<Need> {
+export function needsOf(requirements: readonly ConditionCall[]): ReadonlySet<Need> {
   return new Set(requirements.flatMap(({ condition }): readonly Need[] => CONDITIONS[condition].needs));
 }

@@ -5,7 +5,7 @@ import { defineRule, UNDECIDED, type Finding } from "../finding.ts";
 import { memberFindings } from "../etcd/health.ts";
 import { mixedVersionFindings } from "../etcd/versions.ts";
 import { quorumFindings } from "../etcd/quorum.ts";
-import { instanceIdOf, placesKnown, vpcsNamed } from "../vpc/select.ts";
+import { instanceIdOf, providerIdsKnown, vpcsNamed } from "../vpc/select.ts";
 import { drainAllowed } from "./drains.ts";
 import { vpcFindings } from "./vpc/selection.ts";
 import { notRead, required } from "../unread.ts";
@@ -63,7 +63,7 @@ export const memberDrainable = condition(
   z.strictObject({ groups: z.array(z.string()), from: z.string(), acknowledge: z.array(z.string()) }),
   (world, { groups, from, acknowledge }) => {
     const { aws, inventory } = world;
-    if (!placesKnown(inventory)) notRead();
+    if (!providerIdsKnown(inventory)) notRead();
     const machines = groups.flatMap((group) => instancesOf(aws, group)).filter((one) => isIn(aws, one, from));
     const nodes = inventory.nodes
       .filter((node) => machines.some(({ id }) => id === instanceIdOf(node)))

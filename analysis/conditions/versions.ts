@@ -3,9 +3,9 @@ import { z } from "zod";
 import { etcdUpgradeFindings } from "../etcd/upgrade.ts";
 import { BOUND_NODE } from "../documents/bound.ts";
 import { defineRule, type Finding } from "../finding.ts";
-import { apiservers, apiserversOf, kubeletsOf } from "../versions/running.ts";
-import { checkComponents } from "../versions/skew.ts";
-import { checkUpgradePath } from "../versions/upgrade-path.ts";
+import { apiServerPods, apiServerVersions, kubeletsOf } from "../versions/running.ts";
+import { skewFindings } from "../versions/skew.ts";
+import { upgradePathFindings } from "../versions/upgrade-path.ts";
 import { atLeast, compareVersions, readVersion } from "../versions/versions.ts";
 import { notRead } from "../unread.ts";
 import { condition } from "./condition.ts";
@@ -19,8 +19,8 @@ export const upgradePath = condition(
     acceptEtcdFrom: z.string().optional(),
   }),
   ({ inventory, kubeadm }, { target, skipEtcd = false, acceptEtcdFrom }) => {
-    const current = apiserversOf(inventory).map(({ version }) => version);
-    const path = checkUpgradePath({ current, target, kubelets: kubeletsOf(inventory) });
+    const current = apiServerVersions(inventory).map(({ version }) => version);
+    const path = upgradePathFindings({ current, target, kubelets: kubeletsOf(inventory) });
     // A half-finished upgrade must be able to resume. The command checks etcd again before it runs kubeadm.
     const begun = current.some(
       (version) => readVersion(version).ok && readVersion(target).ok && atLeast(version, target),
@@ -45,7 +45,7 @@ const SERVER_VERSION = defineRule({
 export const controlPlaneVersion = condition(
   z.strictObject({ nodes: z.array(z.string()).min(1), version: z.string() }),
   ({ inventory }, { nodes, version }) => {
-    const servers = apiservers(inventory);
+    const servers = apiServerPods(inventory);
     if (servers.length === 0 && nodes.length > 1) notRead();
     const found =
       servers.length === 0
@@ -70,7 +70,7 @@ export const controlPlaneVersion = condition(
 
 /** Every kubelet is in the window of the API servers. */
 export const skewSupported = condition(z.strictObject({}), ({ inventory }) =>
-  checkComponents({ apiservers: apiserversOf(inventory), kubelets: kubeletsOf(inventory) }),
+  skewFindings({ apiservers: apiServerVersions(inventory), kubelets: kubeletsOf(inventory) }),
 );
 
 const NODE_JOINED = defineRule({

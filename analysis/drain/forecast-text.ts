@@ -10,14 +10,14 @@ const WAVES = 8;
 export function forecastText(forecast: Forecast): string[] {
   const { nodes, evictions, budgets, stuck } = forecast;
   const slow = budgets.filter(({ waits }) => waits > 0);
-  const time = stuck.length === 0 ? seconds(forecast.expectedSeconds) : "does not finish";
+  const time = stuck.length === 0 ? durationText(forecast.expectedSeconds) : "does not finish";
   return [
     `drain of ${counted(nodes.length, "node")}, ${counted(evictions.length, "eviction")}: ${time}` +
-      ` (the budgets alone: ${seconds(forecast.shortestSeconds)})`,
+      ` (the budgets alone: ${durationText(forecast.shortestSeconds)})`,
     ...truncated(
       nodes.map(({ node, pods, startsAt, emptyAt }, index) => {
-        const from = startsAt === null ? "never starts" : `from ${seconds(startsAt)}`;
-        return `  ${index + 1}. ${node}: ${counted(pods, "pod")}, ${from}, ${emptyAt === null ? "never empty" : `empty at ${seconds(emptyAt)}`}`;
+        const from = startsAt === null ? "never starts" : `from ${durationText(startsAt)}`;
+        return `  ${index + 1}. ${node}: ${counted(pods, "pod")}, ${from}, ${emptyAt === null ? "never empty" : `empty at ${durationText(emptyAt)}`}`;
       }),
       "nodes",
     ),
@@ -25,7 +25,7 @@ export function forecastText(forecast: Forecast): string[] {
     ...truncated(
       slow.map(
         ({ budget, pods, atOnce, waits, longestWaitSeconds }) =>
-          `  ${hasBudget(budget) ? `budget ${budget} slows` : `${budget} has no budget, so half of its pods stay until replacements are Ready, which slows`} it down: ${counted(pods, "pod")}, ${atOnce} at once, ${waits} wait, longest ${seconds(longestWaitSeconds)}`,
+          `  ${hasBudget(budget) ? `budget ${budget} slows` : `${budget} has no budget, so half of its pods stay until replacements are Ready, which slows`} it down: ${counted(pods, "pod")}, ${atOnce} at once, ${waits} wait, longest ${durationText(longestWaitSeconds)}`,
       ),
       "budgets",
     ),
@@ -45,7 +45,7 @@ function wavesText(forecast: Forecast): string[] {
   const last = evictions.at(-1)?.at ?? 0;
   const found = waves(forecast, Math.max(1, Math.ceil(last / WAVES)));
   if (found.length < 2) return [];
-  const parts = found.map(({ at, evictions: own }) => `${own.length} from ${seconds(Math.floor(at))}`);
+  const parts = found.map(({ at, evictions: own }) => `${own.length} from ${durationText(Math.floor(at))}`);
   return [`  evictions in waves: ${parts.join(", ")}`];
 }
 
@@ -55,7 +55,7 @@ function truncated(lines: readonly string[], what: string): string[] {
 }
 
 /** `45 s`, `3 min 20 s`, `1 h 5 min`. Rounds up, so that a forecast never understates. */
-export function seconds(value: number): string {
+export function durationText(value: number): string {
   const whole = Math.ceil(value);
   if (whole < 60) return `${whole} s`;
   if (whole < 3600) return `${Math.floor(whole / 60)} min${whole % 60 === 0 ? "" : ` ${whole % 60} s`}`;

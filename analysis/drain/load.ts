@@ -2,7 +2,7 @@
 
 import { podKey } from "./filters.ts";
 import type { Forecast } from "./forecast.ts";
-import { seconds } from "./forecast-text.ts";
+import { durationText } from "./forecast-text.ts";
 import type { Inventory, NodeFacts, Resources } from "../inventory.ts";
 import { fraction, NO_CAPACITY, plus, usageOf, usesCapacity } from "../placement/capacity.ts";
 import { counted } from "../support/text.ts";
@@ -92,7 +92,7 @@ export function loadText({ nodes, pods, startingAtOnce, busiestAt, requests }: A
   const change = ({ before, after }: Change): string => `from ${percent(before)} to ${percent(after)}`;
   return [
     `  added to ${counted(nodes, "other node")}: ${counted(pods, "pod")}, at most ` +
-      `${startingAtOnce} starting at the same time (after ${seconds(busiestAt)})`,
+      `${startingAtOnce} starting at the same time (after ${durationText(busiestAt)})`,
     ...(requests === null
       ? []
       : [`  requests on those nodes: CPU ${change(requests.cpu)}, memory ${change(requests.memory)}`]),

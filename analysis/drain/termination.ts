@@ -47,7 +47,7 @@ const DRAIN_SINGLE = defineRule({
 const UNREACHABLE_TAINT = "node.kubernetes.io/unreachable";
 
 /** @param waitedFor all pods that have to be gone before a node is empty */
-export function silentNodeFindings({ nodes }: Inventory, waitedFor: readonly PodFacts[]): Finding[] {
+export function unreachableNodeFindings({ nodes }: Inventory, waitedFor: readonly PodFacts[]): Finding[] {
   return nodes
     .filter(({ taints }) => taints.some(({ key }) => key === UNREACHABLE_TAINT))
     .flatMap(({ name }) => {
@@ -69,7 +69,7 @@ export function silentNodeFindings({ nodes }: Inventory, waitedFor: readonly Pod
 const LONG_GRACE_SECONDS = 600;
 
 /** @param waitedFor the evicted pods, and pods that are already being deleted */
-export function endFindings(
+export function terminationFindings(
   inventory: Inventory,
   evicted: readonly PodFacts[],
   waitedFor: readonly PodFacts[],

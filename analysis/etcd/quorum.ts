@@ -112,7 +112,7 @@ export const tolerance = (voters: number): number => Math.max(0, voters - quorum
 export const votersOf = (members: readonly Member[]): Member[] => members.filter(({ learner }) => !learner);
 
 /** The members after a step, if it succeeds. An added member counts as not started unless its host is ready. */
-export function after(members: readonly Member[], step: QuorumStep): Member[] {
+export function membersAfter(members: readonly Member[], step: QuorumStep): Member[] {
   switch (step.kind) {
     case "add": {
       const { name, asLearner, hostReady } = step;
@@ -142,7 +142,7 @@ export function quorumFindings({ members, steps, freshSnapshot }: QuorumQuestion
   let now = members;
   for (const step of steps) {
     findings.push(...stepFindings(now, step, freshSnapshot));
-    now = after(now, step);
+    now = membersAfter(now, step);
   }
   return findings;
 }
@@ -223,7 +223,7 @@ function removalFindings(
 
 /** Every step must leave a quorum. A membership change also needs a quorum beforehand, even to remove a member that is down. */
 function voteFindings(members: readonly Member[], step: QuorumStep): Finding[] {
-  const [now, next] = [votesOf(members), votesOf(after(members, step))];
+  const [now, next] = [votesOf(members), votesOf(membersAfter(members, step))];
   const hasQuorum = now.healthy >= now.needed;
   const bringBack = `bring ${now.silent.join(", ")} back first`;
   if (next.healthy < next.needed) {

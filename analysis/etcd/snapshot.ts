@@ -15,7 +15,7 @@ export interface SnapshotQuestion {
    * Only the file is available, as for a reviewer. Its hash is then proof enough, as it is for `etcdutl snapshot restore`.
    * An unknown source cluster is a warning, and only if there is a cluster to compare with.
    */
-  readonly fileAlone?: boolean;
+  readonly fileOnly?: boolean;
 }
 
 /** The highest age limit that can be set. Beyond it, it is hard to tell what a restore would lose. */
@@ -94,7 +94,7 @@ const SNAPSHOT_AGE = defineRule({
   repair: "take a fresh snapshot and verify it",
 });
 
-export function checkSnapshot(question: SnapshotQuestion): Finding[] {
+export function snapshotFindings(question: SnapshotQuestion): Finding[] {
   const { snapshot } = question;
   if (snapshot === null) return [SNAPSHOT_MISSING("etcd snapshot", "does not exist")];
   return [
@@ -108,13 +108,13 @@ export function checkSnapshot(question: SnapshotQuestion): Finding[] {
 
 function identityFindings(
   { path, clusterUid: sourceUid, etcdClusterId: sourceId }: SnapshotFacts,
-  { clusterUid, etcdClusterId, fileAlone = false }: SnapshotQuestion,
+  { clusterUid, etcdClusterId, fileOnly = false }: SnapshotQuestion,
 ): Finding[] {
   const findings: Finding[] = [];
   if (sourceUid === null) {
     const comparable = clusterUid !== undefined || etcdClusterId !== undefined;
-    const severity = fileAlone ? "warn" : "hold";
-    if (!fileAlone || comparable)
+    const severity = fileOnly ? "warn" : "hold";
+    if (!fileOnly || comparable)
       findings.push(SNAPSHOT_CLUSTER(path, "does not say which cluster it comes from", { severity }));
   } else if (clusterUid !== undefined && sourceUid !== clusterUid) {
     findings.push(SNAPSHOT_CLUSTER(path, `comes from cluster ${sourceUid}, but this is ${clusterUid}`));
@@ -151,11 +151,11 @@ function integrityFindings({ path, hash, copiedFromDisk }: SnapshotFacts): Findi
 
 function restoreFindings(
   { path, restoredRevision, liveRevision }: SnapshotFacts,
-  { fileAlone = false }: SnapshotQuestion,
+  { fileOnly = false }: SnapshotQuestion,
 ): Finding[] {
   if (restoredRevision === null) {
     const repair = "restore it into a scratch folder";
-    return fileAlone ? [] : [SNAPSHOT_UNVERIFIED(path, "has had no trial restore", { repair })];
+    return fileOnly ? [] : [SNAPSHOT_UNVERIFIED(path, "has had no trial restore", { repair })];
   }
   const restores = `restores to revision ${restoredRevision}`;
   if (restoredRevision < 1) return [SNAPSHOT_EMPTY(path, `${restores}, an empty store`)];

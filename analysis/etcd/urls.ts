@@ -22,7 +22,7 @@ export function isAddress(url: string): boolean {
 }
 
 /** The configured endpoints if all are DNS names; otherwise the addresses of the groups' running instances. */
-export function endpointsNow({ endpoints, groups, scheme, port }: EndpointQuestion): readonly string[] {
+export function currentEndpoints({ endpoints, groups, scheme, port }: EndpointQuestion): readonly string[] {
   if (!endpoints.some(isAddress)) return endpoints;
   return groups.flatMap(({ addresses }) =>
     addresses.map((address) => `${scheme}://${inUrl(address)}:${port}`),

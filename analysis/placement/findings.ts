@@ -33,7 +33,7 @@ const DRAIN_NOWHERE = defineRule({
  * of the same kind would not help. If an input was not read, `missing` names it and there are no findings.
  * @param drained names of the nodes that are drained together
  */
-export function roomFindings(
+export function placementFindings(
   inventory: Inventory,
   drained: readonly string[],
   evicted: readonly PodFacts[],
@@ -51,7 +51,7 @@ export function roomFindings(
   const volumes = new VolumeIndex(inventory);
   const byKey = new Map(pods.map((pod) => [podKey(pod), pod]));
   const findings = placement.unplaced.map((one) => {
-    const pod = one.forWantOfRoom ? undefined : byKey.get(one.pod);
+    const pod = one.lacksCapacity ? undefined : byKey.get(one.pod);
     const unreadyNode =
       pod === undefined
         ? undefined
@@ -62,10 +62,10 @@ export function roomFindings(
 }
 
 /** @param unreadyNode a node that will accept the pod once it is Ready */
-function unplacedFinding({ pod, why, forWantOfRoom }: Unplaced, unreadyNode: NodeFacts | undefined): Finding {
+function unplacedFinding({ pod, why, lacksCapacity }: Unplaced, unreadyNode: NodeFacts | undefined): Finding {
   const subject = `pod ${pod}`;
   const message = `does not fit on the remaining nodes: ${why}`;
-  if (forWantOfRoom) return DRAIN_NO_ROOM(subject, message);
+  if (lacksCapacity) return DRAIN_NO_ROOM(subject, message);
   if (unreadyNode === undefined) return DRAIN_NOWHERE(subject, message);
   const { name } = unreadyNode;
   return DRAIN_NOT_YET(subject, message, {

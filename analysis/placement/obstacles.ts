@@ -76,5 +76,5 @@ export class VolumeIndex {
 }
 
 /** The claims that outlive the pod. */
-export const persistentClaims = ({ claims = [], ownClaims = [] }: PodFacts): string[] =>
-  claims.filter((name) => !ownClaims.includes(name));
+export const persistentClaims = ({ claims = [], ephemeralClaims = [] }: PodFacts): string[] =>
+  claims.filter((name) => !ephemeralClaims.includes(name));

@@ -28,7 +28,7 @@ export interface Unplaced {
   /** How many nodes fail for each reason. */
   readonly why: string;
   /** False if the pod would not fit even on an empty node. */
-  readonly forWantOfRoom: boolean;
+  readonly lacksCapacity: boolean;
 }
 
 export type Placement =
@@ -79,7 +79,7 @@ export function placePods(inventory: Inventory, { pods, nodes }: PlacementReques
   const explain = (one: PodNeeds, prefix = ""): Unplaced => ({
     pod: podKey(one.pod),
     why: prefix + whyUnplaced(one, candidates, volumes, constraints),
-    forWantOfRoom: one.eligible.length > 0,
+    lacksCapacity: one.eligible.length > 0,
   });
   if (second.size === pods.length || !prioritiesMatter(pending, staying, candidates)) {
     const placed = second.size > first.size ? second : first;

@@ -45,7 +45,8 @@ export function plannedRecordFindings(planned: Planned, aws: AwsFacts | undefine
     const id = textOf(one, "zoneId");
     const live = (aws?.records ?? []).filter((record) => record.zoneId === id && record.name === name);
     // Deleted records still exist when new ones are created. Only a record that changes type is replaced atomically.
-    const own = one.op === "update" ? live.findIndex((record) => record.type === one.was?.["type"]) : -1;
+    const own =
+      one.op === "update" ? live.findIndex((record) => record.type === one.oldInputs?.["type"]) : -1;
     // Report a conflict only once, on the CNAME.
     const declared = records.filter(
       (other) =>

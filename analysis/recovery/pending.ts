@@ -13,7 +13,7 @@ const CREATES_PENDING = defineRule({
 const SHOWN = 5;
 
 /** @param stack  the stack's short name */
-export function openCreateFindings(state: StackState, stack: string): Finding[] {
+export function pendingCreateFindings(state: StackState, stack: string): Finding[] {
   const open = state.creates.filter((create) => repeatable(create) === null);
   if (open.length === 0) return [];
   const names = open.slice(0, SHOWN).map(({ name }) => name);

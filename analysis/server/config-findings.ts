@@ -1,5 +1,5 @@
 /** Rules that span several settings of plan `server`. Each finding's subject is a config path. */
-import { eachSound } from "../support/each-sound.ts";
+import { flatMapValid } from "../support/valid-settings.ts";
 import { SETTING_TWICE } from "../support/setting-twice.ts";
 import { defineRule, type Finding } from "../finding.ts";
 import { atLeast } from "../versions/versions.ts";
@@ -85,7 +85,7 @@ const machines: ServerRule = ({ machines: { controlPlane, workers, new: fresh } 
     { path: "machines.new", machine: fresh },
   ];
   return (["node", "address"] as const).flatMap((part) =>
-    eachSound(all, ({ path, machine }, index) => {
+    flatMapValid(all, ({ path, machine }, index) => {
       const first = all.find((one) => one.machine[part] === machine[part]);
       return first === undefined || first === all[index]
         ? []

@@ -8,10 +8,10 @@ export interface Issuers {
 }
 
 /** `first` signs and `last` is only accepted; both keep the other issuers. `only` removes them. */
-export type IssuerPlace = "first" | "last" | "only";
+export type IssuerPosition = "first" | "last" | "only";
 
 /** Moves or adds the issuer to this position. Idempotent. */
-export function placeIssuer(now: Issuers, issuer: string, position: IssuerPlace): Issuers {
+export function withIssuer(now: Issuers, issuer: string, position: IssuerPosition): Issuers {
   const put = (all: readonly string[]): string[] => {
     const others = [...new Set(all)].filter((one) => one !== issuer);
     return position === "last" ? [...others, issuer] : [issuer, ...others];

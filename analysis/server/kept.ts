@@ -1,6 +1,6 @@
 /** Writes the list of volumes that stay on the old machines as an emergency copy. */
 import type { VolumeFacts } from "../inventory.ts";
-import { matchesTerms, type Place } from "../workloads/node-affinity.ts";
+import { matchesTerms, type LabelledNode } from "../workloads/node-affinity.ts";
 import { claimOf } from "./volumes.ts";
 
 export interface Kept {
@@ -11,7 +11,10 @@ export interface Kept {
 }
 
 /** The old Nodes are deleted by now, so their volumes are the released ones that no remaining node can mount. */
-export const volumesLeftBehind = (volumes: readonly VolumeFacts[], nodes: readonly Place[]): VolumeFacts[] =>
+export const volumesLeftBehind = (
+  volumes: readonly VolumeFacts[],
+  nodes: readonly LabelledNode[],
+): VolumeFacts[] =>
   volumes.filter(
     ({ phase, nodeAffinity }) =>
       phase === "Released" && !nodes.some((node) => matchesTerms(nodeAffinity, node)),

@@ -33,7 +33,7 @@ export function volumeOf({ claims = [], volumes = [] }: Inventory, claim: string
 }
 
 /** The volumes that must outlive their claims: the volumes of these claims, and all that are local to these nodes. */
-export function concerned(
+export function volumesToRetain(
   inventory: Inventory,
   claims: readonly string[],
   nodes: readonly string[],
@@ -43,7 +43,7 @@ export function concerned(
 }
 
 /** The nodes, among those given, that alone can mount the volume of one of these claims. Its pods can run nowhere else. */
-export function holdersOf(
+export function nodesHolding(
   inventory: Inventory,
   claims: readonly string[],
   nodes: readonly string[],
@@ -88,7 +88,7 @@ const VOLUME_LEFT = defineRule({
     "before stage 'volumes', add its claim and application to server.volumes; after that stage, move it by hand. Or delete the claim if it is not needed",
 });
 
-export const forgottenFindings = (
+export const unlistedVolumeFindings = (
   inventory: Inventory,
   nodes: readonly string[],
   claims: readonly string[],
@@ -111,7 +111,7 @@ const VOLUME_UNPLACED = defineRule({
   repair: "add a node affinity for the node that has the data",
 });
 
-export const unplacedFindings = ({ volumes = [], pods }: Inventory): Finding[] =>
+export const hostPathFindings = ({ volumes = [], pods }: Inventory): Finding[] =>
   volumes
     .filter(
       ({ phase, driver, nodeAffinity }) => phase === "Bound" && driver === HOST_PATH && nodeAffinity === null,
@@ -140,7 +140,7 @@ export const unplacedFindings = ({ volumes = [], pods }: Inventory): Finding[] =
 export const COPY_LABEL = { key: "app.kubernetes.io/managed-by", value: "cluster-migration" } as const;
 
 /** The pods that use a claim but do not belong to the application that will be stopped. */
-export function strangersOf(
+export function otherUsersOf(
   pods: readonly PodFacts[],
   claim: string,
   isOwn: (pod: PodFacts) => boolean,
@@ -171,7 +171,7 @@ export const MACHINE_DISK = defineRule({
 });
 
 /** Compares the volumes' declared capacity with the `free` bytes. */
-export function roomFindings(volumes: readonly VolumeFacts[], free: number, subject: string): Finding[] {
+export function diskSpaceFindings(volumes: readonly VolumeFacts[], free: number, subject: string): Finding[] {
   const unknown = volumes.filter(({ bytes }) => bytes === undefined);
   const needed = volumes.reduce((sum, { bytes = 0 }) => sum + bytes, 0);
   const findings = unknown.map((volume) =>

@@ -40,7 +40,7 @@ export function serviceGapFindings(inventory: Inventory, evicted: readonly PodFa
 }
 
 /** Includes DaemonSet pods, which survive a drain but not the termination of their node. */
-export function serviceEndFindings(inventory: Inventory, nodes: readonly string[]): Finding[] {
+export function serviceOutageFindings(inventory: Inventory, nodes: readonly string[]): Finding[] {
   const terminated = new Set(nodes);
   const gone = inventory.pods.filter(({ nodeName }) => nodeName !== null && terminated.has(nodeName));
   return affectedServices(inventory, new Set(gone)).map(({ key, ready, unready }) =>

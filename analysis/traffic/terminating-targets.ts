@@ -25,7 +25,7 @@ const TARGET_NONE_HEALTHY = defineRule({
 });
 
 /** A drain does not deregister an instance. It must be deregistered, and its connections closed, before it is terminated. */
-export function endingTargetFindings(
+export function terminatingTargetFindings(
   inventory: Inventory,
   { targetGroups }: Pick<AwsFacts, "targetGroups">,
   nodes: readonly string[],
@@ -35,17 +35,15 @@ export function endingTargetFindings(
   return targetGroups.flatMap((group) => {
     const subject = `target group ${group.name}`;
     const inUse = group.targets.filter(({ state }) => state !== "unused");
-    const registered = inUse
-      .filter(isTerminated)
-      .map(({ id, state }) =>
-        TARGET_REGISTERED(
-          subject,
-          `${id} (node ${nodeOf.get(plainHost(id)) ?? ""}) is still a target, in state ${state}`,
-          {
-            repair: `deregister it, wait until it is 'unused' (up to ${group.deregistrationDelaySeconds} s), then terminate the instance`,
-          },
-        ),
-      );
+    const registered = inUse.filter(isTerminated).map(({ id, state }) =>
+      TARGET_REGISTERED(
+        subject,
+        `${id} (node ${nodeOf.get(plainHost(id)) ?? ""}) is still a target, in state ${state}`,
+        {
+          repair: `deregister it, wait until it is 'unused' (up to ${group.deregistrationDelaySeconds} s), then terminate the instance`,
+        },
+      ),
+    );
     const remaining = inUse.filter((target) => !isTerminated(target));
     const failing = remaining.filter(
       ({ id, state }) => (state === "initial" || state === "unhealthy") && nodeOf.has(plainHost(id)),

@@ -1,9 +1,9 @@
 /** Version skew of kube-proxy, the controllers, the scheduler and kubectl. */
 import type { World } from "../world.ts";
 import { blocks, type Finding } from "../finding.ts";
-import { apiservers, apiserversOf, kubeletsOf, podVersions } from "./running.ts";
-import { checkComponents, type Running } from "./skew.ts";
-import { checkUpgradePath, leftBehind } from "./upgrade-path.ts";
+import { apiServerPods, apiServerVersions, kubeletsOf, podVersions } from "./running.ts";
+import { skewFindings, type RunningComponent } from "./skew.ts";
+import { upgradePathFindings, leftBehindFindings } from "./upgrade-path.ts";
 import { readVersion } from "./versions.ts";
 
 /**
@@ -16,23 +16,23 @@ export function componentFindings(
   { inventory, kubectl }: Pick<World, "inventory" | "kubectl">,
   target: string,
 ): Finding[] {
-  const all = apiserversOf(inventory);
+  const all = apiServerVersions(inventory);
   const kubeProxies = podVersions(inventory, "kube-proxy");
   const kubelets = kubeletsOf(inventory);
   // The upgrade may use another kubectl, so these become warnings.
-  const client = kubectl === undefined ? [] : checkComponents({ apiservers: all, kubectl });
-  const onNodes = checkComponents({ apiservers: all, kubeProxies, kubelets });
+  const client = kubectl === undefined ? [] : skewFindings({ apiservers: all, kubectl });
+  const onNodes = skewFindings({ apiservers: all, kubeProxies, kubelets });
   const read = readVersion(target);
   const validPath =
-    read.ok && !checkUpgradePath({ current: all.map(({ version }) => version), target }).some(blocks);
+    read.ok && !upgradePathFindings({ current: all.map(({ version }) => version), target }).some(blocks);
   const findings = [
     ...client.map((finding): Finding => ({ ...finding, severity: "warn" })),
     ...onNodes,
-    ...(validPath ? leftBehind({ kubeProxies }, read.version, onNodes) : []),
-    ...apiservers(inventory).flatMap(({ name, node, version }) => {
-      const onNode = (component: string): Running[] =>
+    ...(validPath ? leftBehindFindings({ kubeProxies }, read.version, onNodes) : []),
+    ...apiServerPods(inventory).flatMap(({ name, node, version }) => {
+      const onNode = (component: string): RunningComponent[] =>
         podVersions(inventory, component).filter((one) => one.name === node);
-      return checkComponents({
+      return skewFindings({
         apiservers: version === null ? all : [{ name, version }],
         controllerManagers: onNode("kube-controller-manager"),
         schedulers: onNode("kube-scheduler"),

@@ -1,6 +1,6 @@
 /** Finds the versions of the running Kubernetes components in an inventory. */
 import type { Inventory } from "../inventory.ts";
-import type { Running } from "./skew.ts";
+import type { RunningComponent } from "./skew.ts";
 import { readVersion } from "./versions.ts";
 
 interface ApiServer {
@@ -11,7 +11,7 @@ interface ApiServer {
 }
 
 /** The API servers that run as static pods, which kubeadm names kube-apiserver-NODE. */
-export function apiservers({ pods }: Inventory): ApiServer[] {
+export function apiServerPods({ pods }: Inventory): ApiServer[] {
   return pods
     .filter(
       (pod) =>
@@ -25,18 +25,18 @@ export function apiservers({ pods }: Inventory): ApiServer[] {
 }
 
 /** The API servers whose static pods show a version. If there are none, the server that answered. */
-export function apiserversOf(inventory: Inventory): Running[] {
-  const known = apiservers(inventory).flatMap(({ name, version }) =>
+export function apiServerVersions(inventory: Inventory): RunningComponent[] {
+  const known = apiServerPods(inventory).flatMap(({ name, version }) =>
     version === null ? [] : [{ name, version }],
   );
   return known.length > 0 ? known : [{ name: "API server", version: inventory.cluster.serverVersion }];
 }
 
-export const kubeletsOf = ({ nodes }: Inventory): Running[] =>
+export const kubeletsOf = ({ nodes }: Inventory): RunningComponent[] =>
   nodes.map(({ name, kubeletVersion }) => ({ name, version: kubeletVersion }));
 
 /** A component's version on each node. Pods with another image name, such as a vendor's, are left out. */
-export const podVersions = ({ pods }: Inventory, component: string): Running[] =>
+export const podVersions = ({ pods }: Inventory, component: string): RunningComponent[] =>
   pods
     .filter(({ namespace, phase }) => namespace === "kube-system" && phase === "Running")
     .flatMap(({ nodeName, images = [] }) => {

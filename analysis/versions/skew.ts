@@ -133,23 +133,23 @@ export function skewAnswers(apiservers: readonly Minor[]): SkewAnswers {
 }
 
 /** A running component. For kubelet and kube-proxy, `name` is the node's name. */
-export interface Running {
+export interface RunningComponent {
   readonly name: string;
   readonly version: string;
 }
 
 export interface Components {
-  readonly apiservers: readonly Running[];
-  readonly kubelets?: readonly Running[];
-  readonly kubeProxies?: readonly Running[];
-  readonly controllerManagers?: readonly Running[];
-  readonly schedulers?: readonly Running[];
-  readonly cloudControllerManagers?: readonly Running[];
+  readonly apiservers: readonly RunningComponent[];
+  readonly kubelets?: readonly RunningComponent[];
+  readonly kubeProxies?: readonly RunningComponent[];
+  readonly controllerManagers?: readonly RunningComponent[];
+  readonly schedulers?: readonly RunningComponent[];
+  readonly cloudControllerManagers?: readonly RunningComponent[];
   readonly kubectl?: string;
 }
 
 /** Reports every component that is outside the API servers' skew window. */
-export function checkComponents(components: Components): Finding[] {
+export function skewFindings(components: Components): Finding[] {
   const findings: Finding[] = [];
   const apiservers = readAll("kube-apiserver", components.apiservers, findings).map(({ version }) => version);
   if (apiservers.length === 0) {
@@ -162,7 +162,7 @@ export function checkComponents(components: Components): Finding[] {
     const repair = `upgrade the oldest API servers to ${formatMinor(shiftMinor(newest, -1))} first, one minor at a time`;
     findings.push(SKEW_APISERVERS("kube-apiserver", message, { repair }));
   }
-  const check = (kind: string, range: Range, running: readonly Running[] | undefined): void => {
+  const check = (kind: string, range: Range, running: readonly RunningComponent[] | undefined): void => {
     for (const { name, version } of readAll(kind, running ?? [], findings)) {
       if (!inRange(version, range)) findings.push(outsideWindow(kind, name, version, range, window));
     }
@@ -182,8 +182,11 @@ export function checkComponents(components: Components): Finding[] {
  * A node pool whose image has a kubelet newer than the control plane is refused before any node joins
  * (awslabs/amazon-eks-ami#2119). A newer patch of the same minor is fine.
  */
-export function checkNodePools(apiservers: readonly string[], pools: readonly Running[]): Finding[] {
-  return checkComponents({
+export function nodePoolFindings(
+  apiservers: readonly string[],
+  pools: readonly RunningComponent[],
+): Finding[] {
+  return skewFindings({
     apiservers: apiservers.map((version, index) => ({ name: `kube-apiserver ${index + 1}`, version })),
     kubelets: pools.map(({ name, version }) => ({ name: `pool ${name}`, version })),
   });
@@ -228,7 +231,10 @@ function outsideWindow(
   return SKEW_TOO_OLD(subject, message, { repair });
 }
 
-function proxyFindings(proxies: readonly Running[], kubelets: readonly Running[]): Finding[] {
+function proxyFindings(
+  proxies: readonly RunningComponent[],
+  kubelets: readonly RunningComponent[],
+): Finding[] {
   const kubeletOf = new Map(kubelets.map(({ name, version }) => [name, version]));
   return proxies.flatMap(({ name, version }) => {
     const proxy = readVersion(version);
@@ -247,7 +253,7 @@ interface Read {
   readonly version: Version;
 }
 
-function readAll(kind: string, running: readonly Running[], findings: Finding[]): Read[] {
+function readAll(kind: string, running: readonly RunningComponent[], findings: Finding[]): Read[] {
   return running.flatMap(({ name, version }) => {
     const read = readVersion(version);
     if (read.ok) return [{ name, version: read.version }];

@@ -24,7 +24,7 @@ const TALOS_UNTOLD = defineRule({
  * Each release supports the newest minor of its time (1.23 for Talos 1.0) and the preceding ones: three in all, or six since
  * Talos 1.6. Returns null for an unknown release.
  */
-export function kubernetesOf({ major, minor }: Pick<Version, "major" | "minor">): Range | null {
+export function supportedKubernetes({ major, minor }: Pick<Version, "major" | "minor">): Range | null {
   if (major !== 1 || minor > LAST_KNOWN) return null;
   const newest = minor + 23;
   return { min: { major: 1, minor: newest - (minor < 6 ? 2 : 5) }, max: { major: 1, minor: newest } };
@@ -32,7 +32,7 @@ export function kubernetesOf({ major, minor }: Pick<Version, "major" | "minor">)
 
 export function talosFindings(talos: Version, target: Version): Finding[] {
   const subject = `Talos ${talos.text}`;
-  const supported = kubernetesOf(talos);
+  const supported = supportedKubernetes(talos);
   if (supported === null)
     return [
       TALOS_UNTOLD(subject, `is an unknown release, which may not support Kubernetes ${formatMinor(target)}`),

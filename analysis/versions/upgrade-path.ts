@@ -3,12 +3,12 @@
 import { defineRule, type Finding } from "../finding.ts";
 import {
   type Components,
-  type Running,
+  type RunningComponent,
   SKEW_RULE,
   SKEW_TOO_NEW,
   SKEW_TOO_OLD,
   VERSION_UNREADABLE,
-  checkComponents,
+  skewFindings,
 } from "./skew.ts";
 import { talosFindings } from "./talos-support.ts";
 import {
@@ -18,7 +18,7 @@ import {
   formatMinor,
   formatVersion,
   isPreRelease,
-  meantVersion,
+  intendedVersion,
   minorOf,
   parseVersion,
   readVersion,
@@ -31,7 +31,7 @@ export interface UpgradePath {
   readonly target: string;
   /** The version of the kubeadm that would run the upgrade. */
   readonly kubeadm?: string;
-  readonly kubelets?: readonly Running[];
+  readonly kubelets?: readonly RunningComponent[];
   readonly talosctl?: string;
   /** Talos versions of the nodes. */
   readonly talosNodes?: readonly string[];
@@ -96,7 +96,7 @@ const UPGRADE_LEAVES_PROXY = defineRule({
 const WRITE_A_VERSION = { repair: 'write a version such as "1.34.4", in quotes' };
 
 /** The current version, a newer patch and the next minor are valid targets. */
-export function checkUpgradePath(path: UpgradePath): Finding[] {
+export function upgradePathFindings(path: UpgradePath): Finding[] {
   const findings: Finding[] = [];
   const currents = typeof path.current === "string" ? [path.current] : path.current;
   const servers = currents.map((text) => read("kube-apiserver", text, findings)).filter((v) => v !== null);
@@ -140,7 +140,7 @@ export function upgradeSteps(current: string, target: string): string[] {
 
 function stepFinding(oldest: Version, newest: Version, target: Version): Finding | null {
   const subject = "upgrade.target";
-  const meant = meantVersion(target, newest);
+  const meant = intendedVersion(target, newest);
   const hint = meant === null ? "" : `did you mean ${meant}? Otherwise: `;
   if (target.major !== newest.major) {
     return UPGRADE_MAJOR(subject, `${target.text} has a different major version than ${newest.text}`, {
@@ -238,11 +238,11 @@ function kubeletFindings(
   currents: readonly string[],
   newest: Version,
   target: Version,
-  kubelets: readonly Running[],
+  kubelets: readonly RunningComponent[],
 ): Finding[] {
   const now = currents.map((version, index) => ({ name: `kube-apiserver ${index + 1}`, version }));
-  const before = checkComponents({ apiservers: now, kubelets });
-  const againstNewest = checkComponents({ apiservers: [{ name: "newest", version: newest.text }], kubelets });
+  const before = skewFindings({ apiservers: now, kubelets });
+  const againstNewest = skewFindings({ apiservers: [{ name: "newest", version: newest.text }], kubelets });
   const ahead = new Set(againstNewest.map(({ subject }) => subject));
   return [
     ...before.map((finding): Finding =>
@@ -254,19 +254,19 @@ function kubeletFindings(
           }
         : finding,
     ),
-    ...leftBehind({ kubelets }, target, before),
+    ...leftBehindFindings({ kubelets }, target, before),
   ];
 }
 
 /** Reports the kubelets or kube-proxies that are supported now, but would be too old for the target. */
-export function leftBehind(
+export function leftBehindFindings(
   running: Pick<Components, "kubelets" | "kubeProxies">,
   target: Version,
   before: readonly Finding[],
 ): Finding[] {
   const already = new Set(before.map(({ subject }) => subject));
   const coming = { name: "kube-apiserver to come", version: target.text };
-  const after = checkComponents({ apiservers: [coming], ...running }).filter(
+  const after = skewFindings({ apiservers: [coming], ...running }).filter(
     ({ code, subject }) => code === SKEW_TOO_OLD.code && !already.has(subject),
   );
   const line = formatMinor(minorOf(target));

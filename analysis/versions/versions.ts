@@ -148,7 +148,7 @@ export function shiftMinor({ major, minor }: Minor, steps: number): Minor {
  * Suggests the intended version if `target` cannot follow `current`, but differs from a valid target by a lost, doubled or
  * swapped digit: `1.3.1` at 1.29.5 meant 1.30.1 (siderolabs/talos#8849). Null if the target looks deliberate.
  */
-export function meantVersion(target: Version, current: Version): string | null {
+export function intendedVersion(target: Version, current: Version): string | null {
   const written = formatMinor(target);
   const next = shiftMinor(current, 1);
   const present = minorOf(current);
@@ -197,7 +197,7 @@ export function versionFromConfig(
   }
   const read = readVersion(value);
   if (!read.ok) return bad(read.error.message, 'write it in quotes and in full, e.g. "1.34.4"');
-  const meant = current?.ok === true ? meantVersion(read.version, current.version) : null;
+  const meant = current?.ok === true ? intendedVersion(read.version, current.version) : null;
   if (meant !== null) return bad(`${value} cannot follow ${options.current ?? ""}`, `did you mean ${meant}?`);
   if (options.needsPatch === true && read.version.patch === null) {
     return bad(

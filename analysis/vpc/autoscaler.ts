@@ -8,7 +8,7 @@
 import type { AwsFacts, GroupFacts } from "../aws.ts";
 import { defineRule, type Finding } from "../finding.ts";
 import type { NodeFacts } from "../inventory.ts";
-import { vpcsNamed, type Worker, type WorkerQuestion } from "./select.ts";
+import { vpcsNamed, type Worker, type WorkerSelector } from "./select.ts";
 
 type Taint = NodeFacts["taints"][number];
 
@@ -25,7 +25,7 @@ export const taintTag = ({ key, value, effect }: Taint) => ({
 /** The named groups, or else the cluster's groups in the VPC. */
 export function groupsIn(
   aws: AwsFacts,
-  { vpc, groups }: Pick<WorkerQuestion, "vpc" | "groups">,
+  { vpc, groups }: Pick<WorkerSelector, "vpc" | "groups">,
 ): GroupFacts[] {
   if (groups !== undefined) return aws.groups.filter(({ name }) => groups.includes(name));
   const vpcIds = new Set(vpcsNamed(aws, vpc).map(({ id }) => id));

@@ -1,5 +1,5 @@
 /** Validates `controlPlane.move` in the config of plan `vpc`: the members, the AWS names and the API's DNS names. */
-import { eachSound } from "../support/each-sound.ts";
+import { flatMapValid } from "../support/valid-settings.ts";
 import { defineRule, type Finding } from "../finding.ts";
 import { isAddress } from "../etcd/urls.ts";
 import { plannedGroups } from "./groups.ts";
@@ -55,7 +55,7 @@ const MEMBER_TWICE = defineRule({
 });
 
 const uniqueMembers = moveRule(({ members }, path) =>
-  eachSound(UNIQUE_SETTINGS, ([of, why]) => {
+  flatMapValid(UNIQUE_SETTINGS, ([of, why]) => {
     const all = members.flatMap((member, index) =>
       Object.entries(of(member)).map(([setting, value]) => ({
         setting: `${path}.members[${index}].${setting}`,
@@ -116,7 +116,7 @@ const MEMBER_ZONE = defineRule({
 });
 
 const zonesExist = moveRule(({ members }, path, settings, root) =>
-  eachSound(members, ({ zone }, index) =>
+  flatMapValid(members, ({ zone }, index) =>
     (["old", "new"] as const)
       .filter((side) => settings[side].zones[zone] === undefined)
       .map((side) =>

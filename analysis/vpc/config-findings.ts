@@ -3,7 +3,7 @@
  * read or created. Each finding's subject is the setting's path in the stack's config.
  */
 
-import { eachSound } from "../support/each-sound.ts";
+import { flatMapValid } from "../support/valid-settings.ts";
 import { defineRule, type Finding } from "../finding.ts";
 import { SETTING_TWICE } from "../support/setting-twice.ts";
 import { CONTROL_PLANE_RULES, HEALTH_PATH } from "./config-control-plane.ts";
@@ -142,7 +142,7 @@ const controlPlaneAllowed: VpcRule = ({ controlPlane }, root) => {
 };
 
 const records: VpcRule = ({ dns }, root) =>
-  eachSound(dns.names, (name, index) =>
+  flatMapValid(dns.names, (name, index) =>
     recordFindings(dns.zone, [{ name, type: "CNAME" }], `${root}.dns.names[${index}]`),
   );
 

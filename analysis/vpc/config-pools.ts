@@ -1,8 +1,8 @@
 /** Checks the worker pools of plan `vpc` against each other and against both VPCs. */
 
-import { eachSound } from "../support/each-sound.ts";
+import { flatMapValid } from "../support/valid-settings.ts";
 import { defineRule, type Finding } from "../finding.ts";
-import { fleetsOf, placeOf, plannedGroups } from "./groups.ts";
+import { fleetsOf, sideOfFleet, plannedGroups } from "./groups.ts";
 import { isRefusedByKubelet, KUBELET_DOMAINS, KUBELET_RULE } from "./kubelet-labels.ts";
 import { suffixed } from "./names.ts";
 import { parseRange } from "./ranges.ts";
@@ -12,7 +12,7 @@ import type { PoolSettings, VpcRule, VpcSettings } from "./settings.ts";
 const eachPool =
   (findingsOf: (pool: PoolSettings, path: string, settings: VpcSettings) => readonly Finding[]): VpcRule =>
   (settings, root) =>
-    eachSound(settings.pools, (pool, index) => findingsOf(pool, `${root}.pools[${index}]`, settings));
+    flatMapValid(settings.pools, (pool, index) => findingsOf(pool, `${root}.pools[${index}]`, settings));
 
 const POOL_TWICE = defineRule({
   code: "POOL-TWICE",
@@ -22,7 +22,7 @@ const POOL_TWICE = defineRule({
 });
 
 const uniqueNames: VpcRule = ({ pools }, root) =>
-  eachSound(pools, ({ name }, index) => {
+  flatMapValid(pools, ({ name }, index) => {
     const first = pools.findIndex((pool) => pool.name === name);
     if (first === index) return [];
     return [
@@ -194,7 +194,7 @@ const subnetCapacity: VpcRule = (settings, root) => {
   const sizes = new Map(settings.pools.map(({ name, size }) => [name, size]));
   const wanted = new Map<string, { desired: number; max: number }>();
   // With `finish`, the migration workers and the final workers run at the same time for a while.
-  const fleets = fleetsOf(settings).filter((fleet) => placeOf(fleet) === "new");
+  const fleets = fleetsOf(settings).filter((fleet) => sideOfFleet(fleet) === "new");
   for (const { pool, zone } of fleets.flatMap((fleet) => plannedGroups(settings, fleet))) {
     const sum = wanted.get(zone) ?? { desired: 0, max: 0 };
     const { desired = 0, max = 0 } = sizes.get(pool) ?? {};

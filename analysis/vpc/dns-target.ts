@@ -17,16 +17,16 @@ export const DnsTarget = z.union([
 export type DnsTarget = z.output<typeof DnsTarget>;
 
 /** A target as it appears in records and DNS answers. */
-export interface Lead {
+export interface ResolvedTarget {
   readonly type: "CNAME" | "A";
   readonly values: readonly string[];
 }
 
 /** Null if the load balancer does not exist or the group has no running machine. */
-export function leadOf(
+export function resolveTarget(
   target: DnsTarget,
   { loadBalancers, instances }: Pick<AwsFacts, "loadBalancers" | "instances">,
-): Lead | null {
+): ResolvedTarget | null {
   if ("addresses" in target) return { type: "A", values: [...target.addresses].sort() };
   if ("group" in target) {
     const running = instances.filter(({ group, state }) => group === target.group && state === "running");
@@ -44,7 +44,7 @@ export function targetText(target: DnsTarget): string {
   return "group" in target ? target.group : target.balancer;
 }
 
-/** Describes the missing target if {@link leadOf} returns null. */
+/** Describes the missing target if {@link resolveTarget} returns null. */
 export const missingText = (target: DnsTarget): string =>
   `${"group" in target ? "a running machine of Auto Scaling group" : "load balancer"} ${targetText(target)}`;
 
@@ -58,13 +58,13 @@ export const recordsOf = (records: readonly RecordFacts[], zoneId: string, name:
   );
 
 /** Addresses must match exactly: a leftover address misdirects some clients, and a missing one leaves a machine unused. */
-export const recordLeadsTo = ({ type, values }: RecordFacts, expected: Lead): boolean =>
+export const recordPointsTo = ({ type, values }: RecordFacts, expected: ResolvedTarget): boolean =>
   type === expected.type &&
   values.every((value) => expected.values.includes(plainName(value))) &&
   (type === "CNAME" || expected.values.every((value) => values.includes(value)));
 
 /** Matches a load balancer by name, because its addresses change, and machines by address. */
-export function answerLeadsTo({ chain, error }: DnsAnswer, expected: Lead): boolean {
+export function answerPointsTo({ chain, error }: DnsAnswer, expected: ResolvedTarget): boolean {
   if (error !== null) return false;
   const values = chain.filter(({ type }) => type === expected.type).map(({ value }) => plainName(value));
   return expected.type === "CNAME"

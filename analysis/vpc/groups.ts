@@ -2,7 +2,7 @@
 
 import { suffixed } from "./names.ts";
 
-export type PlaceName = "old" | "new";
+export type VpcSide = "old" | "new";
 
 /**
  * There are up to three fleets: the old workers, their suffixed replacements in the new VPC, and the final workers,
@@ -11,7 +11,7 @@ export type PlaceName = "old" | "new";
 export const FLEETS = ["old", "migration", "final"] as const;
 export type Fleet = (typeof FLEETS)[number];
 
-export const placeOf = (fleet: Fleet): PlaceName => (fleet === "old" ? "old" : "new");
+export const sideOfFleet = (fleet: Fleet): VpcSide => (fleet === "old" ? "old" : "new");
 
 /** The fleets that a config uses. */
 export const fleetsOf = ({ finish }: { readonly finish?: unknown }): readonly Fleet[] =>
@@ -69,7 +69,7 @@ export function groupName(pattern: string, parts: GroupParts, suffix: string): s
  * lacks gets no group; `vpcConfigFindings` refuses it.
  */
 export function plannedGroups(settings: GroupSettings, fleet: Fleet): PlannedGroup[] {
-  const available = Object.keys(settings[placeOf(fleet)].zones).sort();
+  const available = Object.keys(settings[sideOfFleet(fleet)].zones).sort();
   return settings.pools.flatMap((pool) => {
     const zones = available.filter((zone) => pool.zones?.includes(zone) ?? true);
     return zones.flatMap((zone) =>

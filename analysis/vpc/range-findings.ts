@@ -3,7 +3,7 @@
  * overlap, in either direction, makes peering impossible (VPC peering guide, "VPC peering limitations").
  */
 
-import { eachSound } from "../support/each-sound.ts";
+import { flatMapValid } from "../support/valid-settings.ts";
 import { defineRule, type Finding } from "../finding.ts";
 import { contains, overlaps, parseRange, type Range } from "./ranges.ts";
 import type { RangeSettings } from "./settings.ts";
@@ -107,7 +107,7 @@ const noOverlaps: RangeRule = (settings, root) => {
     () => vpcRanges(settings, "old", root),
     () => podRange(settings, root),
     () => serviceRange(settings, root),
-  ].map((written) => read(eachSound([written], (one) => one())));
+  ].map((written) => read(flatMapValid([written], (one) => one())));
   return [
     ...pairs(newVpc, oldVpc),
     ...within(newVpc),

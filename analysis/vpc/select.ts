@@ -6,7 +6,7 @@ import type { Inventory, NodeFacts } from "../inventory.ts";
 /** Tag on everything in AWS that belongs to the cluster. */
 export const CLUSTER_TAG = "KubernetesCluster";
 
-export interface WorkerQuestion {
+export interface WorkerSelector {
   /** The VPC's tag `Name`. */
   readonly vpc: string;
   /** Value of the tag {@link CLUSTER_TAG} on its instances. */
@@ -32,7 +32,7 @@ export interface Workers {
 }
 
 /** Excludes control-plane nodes. A terminating instance counts as a worker while its Node exists. */
-export function workersOf(inventory: Inventory, aws: AwsFacts, selector: WorkerQuestion): Workers {
+export function workersOf(inventory: Inventory, aws: AwsFacts, selector: WorkerSelector): Workers {
   const { vpc, clusterTag, labels = {}, groups } = selector;
   const vpcIds = new Set(vpcsNamed(aws, vpc).map(({ id }) => id));
   const groupNames = groups === undefined ? null : new Set(groups);
@@ -53,7 +53,7 @@ export function workersOf(inventory: Inventory, aws: AwsFacts, selector: WorkerQ
     if (node.controlPlane) continue;
     if (id === null || !knownIds.has(id)) withoutInstance.push(node);
     const instance = id === null ? undefined : selected.get(id);
-    if (instance !== undefined && carries(node, labels)) workers.push({ node, instance });
+    if (instance !== undefined && hasLabels(node, labels)) workers.push({ node, instance });
   }
   return {
     workers,
@@ -76,8 +76,10 @@ export const instanceIdOf = ({ providerId }: Pick<NodeFacts, "providerId">): str
   /^aws:\/\/\/(?:[^/]*\/)?(i-[^/]+)$/.exec(providerId ?? "")?.[1] ?? null;
 
 /** False if the inventory was read without provider IDs, so the nodes' VPCs are unknown. */
-export const placesKnown = (inventory: Inventory): boolean =>
+export const providerIdsKnown = (inventory: Inventory): boolean =>
   inventory.nodes.every(({ providerId }) => providerId !== undefined);
 
-export const carries = (node: Pick<NodeFacts, "labels">, labels: Readonly<Record<string, string>>): boolean =>
-  Object.entries(labels).every(([key, value]) => node.labels[key] === value);
+export const hasLabels = (
+  node: Pick<NodeFacts, "labels">,
+  labels: Readonly<Record<string, string>>,
+): boolean => Object.entries(labels).every(([key, value]) => node.labels[key] === value);

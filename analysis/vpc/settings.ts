@@ -9,7 +9,7 @@ export const CONFIG_ROOT = "cluster-migration:vpc";
 
 /**
  * Reports one kind of config problem, by the path of the setting to change. A rule reads only the settings that it
- * needs, so it still runs if others are missing or malformed (config/sound.ts).
+ * needs, so it still runs if others are missing or malformed (config/partial.ts).
  * @param root the prefix of every path
  */
 export type VpcRule = (settings: VpcSettings, root: string) => readonly Finding[];
@@ -19,7 +19,7 @@ export interface SubnetSettings {
   readonly public?: string | undefined;
 }
 
-export interface PlaceSettings {
+export interface NetworkSettings {
   /** Tag `Name` of the VPC. */
   readonly name: string;
   /** The primary CIDR, followed by any secondary CIDRs. */
@@ -29,8 +29,8 @@ export interface PlaceSettings {
 }
 
 export interface RangeSettings {
-  readonly old: PlaceSettings;
-  readonly new: PlaceSettings;
+  readonly old: NetworkSettings;
+  readonly new: NetworkSettings;
   readonly pods: string;
   readonly services: string;
   /** Pods get their addresses from the VPC (AWS VPC CNI). */

@@ -2,7 +2,7 @@
 
 import type { NodeFacts, NodeRequirement, NodeTerm } from "../inventory.ts";
 
-export type Place = Pick<NodeFacts, "name" | "labels">;
+export type LabelledNode = Pick<NodeFacts, "name" | "labels">;
 
 export const ZONE_LABEL = "topology.kubernetes.io/zone";
 
@@ -24,7 +24,7 @@ const REGION_KEYS: ReadonlySet<string> = new Set([
 ]);
 
 /** Reads a label under any of its names. Assumes the labels that every node has, which a trimmed file may lack. */
-export function labelOf({ name, labels }: Place, key: string): string | undefined {
+export function labelOf({ name, labels }: LabelledNode, key: string): string | undefined {
   const actual = labels[key];
   if (actual !== undefined) return actual;
   const zone = labels[ZONE_LABEL];
@@ -36,10 +36,10 @@ export function labelOf({ name, labels }: Place, key: string): string | undefine
 }
 
 /** Whether any term matches. Null matches every node; an empty list or an empty term matches none. */
-export const matchesTerms = (terms: readonly NodeTerm[] | null, node: Place): boolean =>
+export const matchesTerms = (terms: readonly NodeTerm[] | null, node: LabelledNode): boolean =>
   terms === null || terms.some((term) => matchesTerm(term, node));
 
-function matchesTerm({ expressions, fields }: NodeTerm, node: Place): boolean {
+function matchesTerm({ expressions, fields }: NodeTerm, node: LabelledNode): boolean {
   if (expressions.length === 0 && fields.length === 0) return false;
   return (
     expressions.every((one) => matchesRequirement(one, labelOf(node, one.key))) &&
@@ -47,8 +47,10 @@ function matchesTerm({ expressions, fields }: NodeTerm, node: Place): boolean {
   );
 }
 
-export const matchesNodeSelector = (selector: Readonly<Record<string, string>>, node: Place): boolean =>
-  Object.entries(selector).every(([key, value]) => labelOf(node, key) === value);
+export const matchesNodeSelector = (
+  selector: Readonly<Record<string, string>>,
+  node: LabelledNode,
+): boolean => Object.entries(selector).every(([key, value]) => labelOf(node, key) === value);
 
 /** @param value the node's label; undefined if it has none */
 function matchesRequirement({ operator, values }: NodeRequirement, value: string | undefined): boolean {

@@ -9,7 +9,7 @@ import {
   type TargetGroup,
 } from "@aws-sdk/client-elastic-load-balancing-v2";
 import type { LoadBalancerFacts, TargetFacts, TargetGroupFacts } from "../../analysis/aws.ts";
-import { sideBySide } from "../side-by-side.ts";
+import { mapConcurrently } from "../concurrency.ts";
 import { orNone } from "./error.ts";
 import { deregistrationDelay, loadBalancerFacts, targetFacts, targetGroupFacts } from "./facts.ts";
 import type { AwsSession } from "./session.ts";
@@ -32,7 +32,7 @@ export async function readTargetGroups(
 ): Promise<TargetGroupFacts[]> {
   const groups = (await listTargetGroups(session)).filter(({ VpcId = "" }) => vpcIds.includes(VpcId));
   // A controller may delete a group between the list and the read.
-  const read = await sideBySide(groups, CALLS_AT_ONCE, (group) =>
+  const read = await mapConcurrently(groups, CALLS_AT_ONCE, (group) =>
     orNone([NO_TARGET_GROUP], readTargetGroup(session, group)),
   );
   return read.filter((group) => group !== null);

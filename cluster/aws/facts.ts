@@ -114,7 +114,7 @@ export const securityGroupFacts = (group: SecurityGroup): SecurityGroupFacts => 
     ...referencesOf(group.IpPermissions, "ingress"),
     ...referencesOf(group.IpPermissionsEgress, "egress"),
   ],
-  admits: (group.IpPermissions ?? []).flatMap(({ IpRanges = [], PrefixListIds = [], ...permission }) =>
+  allows: (group.IpPermissions ?? []).flatMap(({ IpRanges = [], PrefixListIds = [], ...permission }) =>
     [
       ...IpRanges.map(({ CidrIp }) => CidrIp),
       ...PrefixListIds.map(({ PrefixListId }) => PrefixListId),

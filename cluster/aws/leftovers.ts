@@ -9,11 +9,11 @@ import {
   DescribeVpnGatewaysCommand,
   type Filter,
 } from "@aws-sdk/client-ec2";
-import type { NamedFacts, TenantFacts } from "../../analysis/aws.ts";
+import type { NamedFacts, VpcDependentFacts } from "../../analysis/aws.ts";
 import { ofVpcs, readVpcs } from "./network.ts";
 import type { AwsSession } from "./session.ts";
 
-type Read = (session: AwsSession, vpcIds: readonly string[]) => Promise<TenantFacts[]>;
+type Read = (session: AwsSession, vpcIds: readonly string[]) => Promise<VpcDependentFacts[]>;
 
 const attachedTo = (vpcIds: readonly string[]): Filter => ({
   Name: "attachment.vpc-id",
@@ -77,11 +77,11 @@ interface Attachment {
 
 /** A gateway is in the VPC that it is attached to. */
 function attached(
-  kind: TenantFacts["kind"],
+  kind: VpcDependentFacts["kind"],
   id: string | undefined,
   attachments: readonly Attachment[] | undefined,
   vpcIds: readonly string[],
-): TenantFacts[] {
+): VpcDependentFacts[] {
   return (attachments ?? [])
     .filter(({ State, VpcId = "" }) => isLive(State) && vpcIds.includes(VpcId))
     .map(({ VpcId = "" }) => ({ kind, id: id ?? "", vpcId: VpcId, subnetId: null, text: "" }));
@@ -126,7 +126,7 @@ const READS: readonly Read[] = [
   vpnGateways,
 ];
 
-export async function readTenants(session: AwsSession): Promise<TenantFacts[]> {
+export async function readTenants(session: AwsSession): Promise<VpcDependentFacts[]> {
   const vpcIds = (await readVpcs(session)).map(({ id }) => id);
   if (vpcIds.length === 0) return [];
   return (await Promise.all(READS.map((read) => read(session, vpcIds)))).flat();

@@ -1,5 +1,5 @@
 /** Reads a cluster's AWS resources into facts for the analysis. Every function throws AwsError if a call fails. */
-import type { AwsFacts, InterfaceFacts, NamedFacts, TenantFacts } from "../../analysis/aws.ts";
+import type { AwsFacts, InterfaceFacts, NamedFacts, VpcDependentFacts } from "../../analysis/aws.ts";
 import type { AwsAccess } from "./access.ts";
 import { readLoadBalancers, readTargetGroups } from "./balancers.ts";
 import { readNamed, readTenants } from "./leftovers.ts";
@@ -37,7 +37,7 @@ export async function readNetworkInterfaces(
 }
 
 /** Reads the gateways, endpoints and network ACLs of the VPCs. */
-export const readVpcTenants = (access: AwsAccess, signal: AbortSignal): Promise<TenantFacts[]> =>
+export const readVpcTenants = (access: AwsAccess, signal: AbortSignal): Promise<VpcDependentFacts[]> =>
   inSession(access, signal, readTenants);
 
 /** Reads the resources whose `Name` tag contains `part`. */

@@ -1,5 +1,5 @@
 /** Runs `etcdctl` and `etcdutl` with the configured endpoints and certificates. */
-import { endpointsNow } from "../../analysis/etcd/urls.ts";
+import { currentEndpoints } from "../../analysis/etcd/urls.ts";
 import type { World } from "../../analysis/world.ts";
 import type { Member } from "../../analysis/etcd/facts.ts";
 import { AwsAccess } from "../aws/access.ts";
@@ -69,7 +69,7 @@ export class EtcdTool {
       group,
       addresses: running.filter((one) => one.group === group).map(({ privateIp }) => privateIp),
     }));
-    const now = endpointsNow({ ...members, endpoints, groups });
+    const now = currentEndpoints({ ...members, endpoints, groups });
     if (now.length === 0)
       throw new Error(`no instance is running in the Auto Scaling groups ${members.groups.join(", ")}`);
     return now;

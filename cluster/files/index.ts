@@ -97,7 +97,7 @@ class WorldBuilder {
       aws: this.#aws.facts(),
       interfaces: this.#aws.interfaces,
       objects: objects.length === 0 ? undefined : objects,
-      objectsInPart: complete ? undefined : true,
+      objectsIncomplete: complete ? undefined : true,
       apiServers: apiServers(objects, this.#certificates),
       kubectl: this.#kubectl,
       resources: this.#update.resources,

@@ -83,7 +83,7 @@ export function plannedUpdate(
       name: nameInUrn(urn),
       op,
       inputs: { ...regionOf(state), ...state.inputs },
-      ...(oldState === undefined ? {} : { was: oldState.inputs }),
+      ...(oldState === undefined ? {} : { oldInputs: oldState.inputs }),
       dependencies: state.dependencies,
     })),
     steps: steps.map(({ op, urn, state, oldState = null, newState = null, diffReasons }) => ({

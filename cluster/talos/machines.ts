@@ -12,8 +12,8 @@ export const MachineRef = z.strictObject({
 export type MachineRef = z.output<typeof MachineRef>;
 
 /** The DNS name and port of the API servers. */
-export const ApiPlace = z.strictObject({ name: z.string(), port: z.number().int() });
-export type ApiPlace = z.output<typeof ApiPlace>;
+export const ApiEndpoint = z.strictObject({ name: z.string(), port: z.number().int() });
+export type ApiEndpoint = z.output<typeof ApiEndpoint>;
 
 const CONNECT_MS = 1_000;
 const REQUEST_SECONDS = 20;
@@ -36,7 +36,7 @@ export async function listens(address: string, port: number): Promise<boolean> {
 export async function isReadyAt(
   context: { readonly signal: AbortSignal; readonly document: { readonly cluster: Access } },
   address: string,
-  { name, port }: ApiPlace,
+  { name, port }: ApiEndpoint,
 ): Promise<boolean> {
   const { kubeconfig, context: kubeContext } = context.document.cluster;
   const argv = [

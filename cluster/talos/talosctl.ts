@@ -106,7 +106,7 @@ export class Talosctl {
   }
 
   /** A read with a short timeout. Returns null if the machine does not answer or refuses. */
-  async look(command: readonly string[], address: string): Promise<string | null> {
+  async read(command: readonly string[], address: string): Promise<string | null> {
     try {
       return await this.run(command, address, READ_SECONDS);
     } catch (error) {
@@ -122,7 +122,7 @@ export class Talosctl {
     return await runProcess(argv, { ...this.#options, timeoutSeconds: WORK_SECONDS });
   }
 
-  async client(): Promise<string> {
+  async clientVersion(): Promise<string> {
     const argv = ["talosctl", "version", "--client"];
     const result = await runProcess(argv, { ...this.#options, timeoutSeconds: READ_SECONDS });
     const { client } = parseVersions(checked(argv.slice(1), "", result).stdout);
@@ -132,7 +132,7 @@ export class Talosctl {
 
   /** Both configs come from one call, so they are consistent. They are null if the machine does not answer. */
   async configs(address: string): Promise<MachineConfigs> {
-    const text = await this.look(["get", "machineconfig", "--output=json"], address);
+    const text = await this.read(["get", "machineconfig", "--output=json"], address);
     const { parseMachineConfigResources } = await machineConfigs();
     try {
       return parseMachineConfigResources(text ?? "");
@@ -146,16 +146,16 @@ export class Talosctl {
   }
 
   async machine(address: string): Promise<MachineFacts> {
-    const output = await this.look(["version"], address);
+    const output = await this.read(["version"], address);
     const version = output === null ? null : parseVersions(output).server;
     if (version === null) return { address, version, running: null, persistent: null, mounts: null };
     const [{ running, persistent }, mounts] = await Promise.all([
       this.configs(address),
-      this.look(["mounts"], address),
+      this.read(["mounts"], address),
     ]);
     const disks =
       running?.encryptedDisks?.some(hasUnlockedKey) === true
-        ? await this.look(["get", "volumestatus", "--output=json"], address)
+        ? await this.read(["get", "volumestatus", "--output=json"], address)
         : null;
     return {
       address,
@@ -181,14 +181,14 @@ function checked(command: readonly string[], address: string, result: ProcessRes
 export async function readTalos(access: TalosAccess, signal: AbortSignal): Promise<TalosFacts> {
   const tool = new Talosctl(access, { signal });
   const [client, machines] = await Promise.all([
-    tool.client().catch(noTalosctl(signal)),
+    tool.clientVersion().catch(noTalosctl(signal)),
     Promise.all([...access.controlPlanes, ...access.workers].map((address) => tool.machine(address))),
   ]);
   return { client, machines };
 }
 
 /** Reads the new machine's config file. Throws ConnectError if it is missing or is not a machine config. */
-export async function readCandidate(file: string, signal: AbortSignal): Promise<MachineConfigFacts> {
+export async function readNewMachineConfig(file: string, signal: AbortSignal): Promise<MachineConfigFacts> {
   const subject = "cluster-migration:server.machines.new.config";
   const repair = "create it from the old machine's config (docs/server.md), and set its path";
   let text: string;

@@ -6,7 +6,7 @@ import type { V1Node, V1Pod, V1TokenReview } from "@kubernetes/client-node";
 import type { TokenFacts } from "../../analysis/server/facts.ts";
 import { renewalSeconds } from "../../analysis/server/token-life.ts";
 import type { Api } from "../api.ts";
-import { sideBySide } from "../side-by-side.ts";
+import { mapConcurrently } from "../concurrency.ts";
 import type { Talosctl } from "./talosctl.ts";
 
 const AT_ONCE = 4;
@@ -39,11 +39,11 @@ export async function readTokens(
   const nodes = new Set(
     (await api.list<V1Node>("/api/v1/nodes")).items.map(({ metadata }) => metadata?.name),
   );
-  return await sideBySide(
+  return await mapConcurrently(
     items.filter(({ spec }) => nodes.has(spec?.nodeName)).flatMap((pod) => tokenFilesOf(pod, machines)),
     AT_ONCE,
     async ({ pod, node, machine, file, audience, seconds }) => {
-      const token = await talos.look(["read", file], machine);
+      const token = await talos.read(["read", file], machine);
       const issuer = token === null ? null : issuerOf(token);
       if (token === null || issuer === null) return { pod, node, issuer: "", accepted: false };
       const facts = { pod, node, issuer, accepted: await isAccepted(api, token.trim(), audience) };

@@ -47,7 +47,7 @@ async function main(values: ReturnType<typeof parse>): Promise<number> {
   if (config.plan !== "vpc")
     throw new Error(`plan ${config.plan} adopts nothing; this command is for plan vpc`);
   const declared = await declaredBy(config.vpc, signal);
-  const { findMade } = await import("../../cluster/aws/find/index.ts");
+  const { findCandidates: findMade } = await import("../../cluster/aws/find/index.ts");
   const { EXISTING_FINDERS } = await import("../../cluster/aws/find/existing.ts");
   const outcome = await adopt({
     declared,

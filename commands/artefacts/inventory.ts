@@ -1,7 +1,7 @@
 /** Records the versions that run in the live cluster (U1). */
 import { z } from "zod";
 import { readInventory } from "../../cluster/inventory.ts";
-import { patiently } from "../../cluster/patience.ts";
+import { withRetries } from "../../cluster/retry.ts";
 import { defineCommand } from "../runtime/context.ts";
 
 export const inventory = defineCommand({
@@ -9,7 +9,7 @@ export const inventory = defineCommand({
   effect: "looks",
   spec: z.strictObject({}),
   run: async (context) => {
-    const live = await patiently(context, () => readInventory(context.api));
+    const live = await withRetries(context, () => readInventory(context.api));
     const versions = {
       server: live.cluster.serverVersion,
       nodes: Object.fromEntries(live.nodes.map((node) => [node.name, node.kubeletVersion])),

@@ -4,7 +4,7 @@ import { renderRunbook } from "../../analysis/artefacts/runbook.ts";
 import { readInventory } from "../../cluster/inventory.ts";
 import { answerTemplate } from "../../config/skew-template.ts";
 import { stringify as toYaml } from "yaml";
-import { patiently } from "../../cluster/patience.ts";
+import { withRetries } from "../../cluster/retry.ts";
 import { defineCommand, Refusal } from "../runtime/context.ts";
 
 const Spec = z.strictObject({
@@ -23,7 +23,7 @@ export const planDocuments = defineCommand({
   effect: "records",
   spec: Spec,
   run: async (context, spec) => {
-    const live = await patiently(context, () => readInventory(context.api));
+    const live = await withRetries(context, () => readInventory(context.api));
     const answered = answerTemplate(spec.skewTemplate, live.cluster.serverVersion);
     if (!answered.ok) throw new Refusal("no document was written", answered.findings);
     const runbook = renderRunbook({

@@ -7,18 +7,18 @@ import type { AwsFacts, DnsAnswer } from "../../analysis/aws.ts";
 import { judge } from "../../analysis/conditions/index.ts";
 import { BALANCER_ABSENT } from "../../analysis/conditions/vpc/dns.ts";
 import {
-  answerLeadsTo,
+  answerPointsTo,
   DnsTarget,
-  leadOf,
+  resolveTarget,
   missingText,
   targetText,
-  type Lead,
+  type ResolvedTarget,
 } from "../../analysis/vpc/dns-target.ts";
 import { NO_INVENTORY } from "../../analysis/world.ts";
 import { AwsAccess } from "../../cluster/aws/access.ts";
 import type { AwsSide } from "../../cluster/aws/side.ts";
-import { askDns, DnsAccess } from "../../cluster/dns.ts";
-import { patiently } from "../../cluster/patience.ts";
+import { queryDns, DnsAccess } from "../../cluster/dns.ts";
+import { withRetries } from "../../cluster/retry.ts";
 import { withAws } from "../runtime/aws.ts";
 import { defineCommand, Refusal, type Context, type Outcome } from "../runtime/context.ts";
 import { TtlSpec, waitOutTtl } from "./ttl-clock.ts";
@@ -40,7 +40,7 @@ export const settleDns = defineCommand({
   name: "settle-dns",
   effect: "records",
   spec: Spec,
-  run: (context, spec) => withAws(context, spec.aws, (aws) => waitForRecords(context, spec, aws, askDns)),
+  run: (context, spec) => withAws(context, spec.aws, (aws) => waitForRecords(context, spec, aws, queryDns)),
 });
 
 export async function waitForRecords(
@@ -49,7 +49,7 @@ export async function waitForRecords(
   aws: AwsSide,
   ask: AskDns,
 ): Promise<Outcome> {
-  const facts = await patiently(context, () => aws.facts(), spec.steady.intervalSeconds * 1_000);
+  const facts = await withRetries(context, () => aws.facts(), spec.steady.intervalSeconds * 1_000);
   const lead = requireTarget(facts, spec.target);
   const change = { zoneId: spec.zoneId, names: spec.names, target: lead.values.join(" ") };
   let answers: readonly DnsAnswer[] = [];
@@ -79,7 +79,7 @@ export async function waitForRecords(
   };
   if (findings.length > 0) {
     const stale = [
-      ...new Set(answers.filter((one) => !answerLeadsTo(one, lead)).map(({ resolver }) => resolver)),
+      ...new Set(answers.filter((one) => !answerPointsTo(one, lead)).map(({ resolver }) => resolver)),
     ];
     throw new Refusal(
       `${spec.names.join(", ")} do not point to ${target} everywhere` +
@@ -96,8 +96,11 @@ export async function waitForRecords(
   };
 }
 
-function requireTarget(facts: Pick<AwsFacts, "loadBalancers" | "instances">, target: DnsTarget): Lead {
-  const found = leadOf(target, facts);
+function requireTarget(
+  facts: Pick<AwsFacts, "loadBalancers" | "instances">,
+  target: DnsTarget,
+): ResolvedTarget {
+  const found = resolveTarget(target, facts);
   if (found !== null) return found;
   throw new Refusal("the DNS target does not exist", [
     BALANCER_ABSENT(

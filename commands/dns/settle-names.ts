@@ -7,7 +7,7 @@ import type { DnsAnswer } from "../../analysis/aws.ts";
 import { judge } from "../../analysis/conditions/index.ts";
 import { NAME_ELSEWHERE } from "../../analysis/conditions/server/machines.ts";
 import { NO_INVENTORY } from "../../analysis/world.ts";
-import { askDns, DnsAccess } from "../../cluster/dns.ts";
+import { queryDns, DnsAccess } from "../../cluster/dns.ts";
 import { defineCommand, Refusal } from "../runtime/context.ts";
 import { TtlSpec, waitOutTtl } from "./ttl-clock.ts";
 
@@ -29,7 +29,7 @@ export const settleNames = defineCommand({
     const change = { names: spec.names, target: spec.address };
     let answers: readonly DnsAnswer[] = [];
     const { findings, looks } = await waitOutTtl(context, spec, "names", change, async () => {
-      answers = await askDns(spec.dns, context.signal);
+      answers = await queryDns(spec.dns, context.signal);
       const wrong = judge(
         { inventory: NO_INVENTORY, dns: answers },
         { condition: "names-lead-to", with: { names: [...spec.names], address: spec.address } },

@@ -5,7 +5,7 @@ import { z } from "zod";
 import { SteadySpec } from "../../analysis/documents/steady.ts";
 import { defineRule, type Finding } from "../../analysis/finding.ts";
 import type { Context } from "../runtime/context.ts";
-import { writeWhole } from "../runtime/files.ts";
+import { writeAtomically } from "../runtime/files.ts";
 import { holdsSteadily, type SteadyResult } from "../runtime/steady.ts";
 
 const DNS_TTL = defineRule({
@@ -64,7 +64,7 @@ export async function waitOutTtl(
     if (pointsTo !== "new") return findings;
     if (seenAt === null) {
       seenAt = context.now();
-      await writeWhole(file, `${JSON.stringify({ ...change, seenAt })}\n`);
+      await writeAtomically(file, `${JSON.stringify({ ...change, seenAt })}\n`);
     }
     const end = new Date(seenAt.getTime() + ttl * 1_000);
     if (context.now() >= end) return findings;

@@ -2,17 +2,17 @@
  * Drains the workers of one VPC through the eviction API. Each instance is terminated as soon as its node is empty,
  * while other nodes are still draining. Nodes that join in the meantime are drained too.
  */
-import { placeText } from "../../analysis/conditions/vpc/selection.ts";
+import { selectionText } from "../../analysis/conditions/vpc/selection.ts";
 import { defineRule } from "../../analysis/finding.ts";
 import type { AwsSide } from "../../cluster/aws/side.ts";
 import { withAws } from "../runtime/aws.ts";
 import { defineCommand, Refusal, type Context, type Outcome } from "../runtime/context.ts";
 import { Journal } from "../runtime/journal.ts";
 import { FreshSnapshot } from "../etcd/fresh-snapshot.ts";
-import { patiently } from "../../cluster/patience.ts";
+import { withRetries } from "../../cluster/retry.ts";
 import { assertDrainPossible, suspendProcesses } from "./preflight.ts";
-import type { EndingEntry, Subject } from "./termination-steps.ts";
-import { ENDING_TIMING, type EndingTiming } from "./terminations.ts";
+import type { TerminationEntry, TerminationSubject } from "./termination-steps.ts";
+import { TERMINATION_TIMING, type TerminationTiming } from "./terminations.ts";
 import { readWorkers } from "./view.ts";
 import { drainPass, type Pass } from "./pass.ts";
 import { DrainWorkersSpec } from "./spec.ts";
@@ -37,7 +37,7 @@ export const drainWorkers = defineCommand({
   irreversibleIf: "endInstances",
   drains: "workers",
   spec: DrainWorkersSpec,
-  endsNodes: true,
+  removesNodes: true,
   run: (context, spec) => withAws(context, spec.aws, (aws) => drainAll(context, spec, aws)),
 });
 
@@ -45,37 +45,34 @@ export async function drainAll(
   context: Context,
   spec: DrainWorkersSpec,
   aws: AwsSide,
-  timing: EndingTiming = ENDING_TIMING,
+  timing: TerminationTiming = TERMINATION_TIMING,
 ): Promise<Outcome> {
   const fresh = spec.fresh === undefined ? null : new FreshSnapshot(context, spec.fresh);
   let verifiedAt = Number.NEGATIVE_INFINITY;
   const assertSafe = async (): Promise<void> => {
     const now = context.now().getTime();
     if (fresh === null || now - verifiedAt < FRESH_MS) return;
-    await fresh.demand();
+    await fresh.ensure();
     verifiedAt = now;
   };
   const deadline = context.now().getTime() + spec.timeoutSeconds * 1_000;
   const file = await context.path("evidence", context.document.stage, `endings-${spec.since}.jsonl`);
-  const journal = await Journal.open<EndingEntry>(file);
+  const journal = await Journal.open<TerminationEntry>(file);
   const passes: Pass[] = [];
   const handled = new Set<string>();
   for (let round = 1; ; round += 1) {
-    const view = await patiently(context, () => readWorkers(context, spec, aws, journal), timing.lookMs);
+    const view = await withRetries(context, () => readWorkers(context, spec, aws, journal), timing.pollMs);
     const subjects = view.subjects.filter(({ instance }) => !handled.has(instance));
     if (round === 1) {
       reportGone(context, view.inventory.nodes);
       assertDrainPossible(spec, view);
-      await patiently(context, assertSafe, timing.lookMs);
-      await patiently(context, () => suspendProcesses(context, spec, aws, view.groups), timing.lookMs);
+      await withRetries(context, assertSafe, timing.pollMs);
+      await withRetries(context, () => suspendProcesses(context, spec, aws, view.groups), timing.pollMs);
     } else if (subjects.length > 0) context.progress(`joined meanwhile: ${namesOf(subjects)}`);
     if (subjects.length === 0) break;
     if (round > MAX_ROUNDS)
       throw new Refusal("workers keep joining", [
-        WORKERS_JOIN(
-          selectionText(spec),
-          `${namesOf(subjects)} joined after ${MAX_ROUNDS} rounds of draining`,
-        ),
+        WORKERS_JOIN(workersText(spec), `${namesOf(subjects)} joined after ${MAX_ROUNDS} rounds of draining`),
       ]);
     const pass = await drainPass(context, {
       spec,
@@ -83,8 +80,8 @@ export async function drainAll(
       journal,
       timing,
       deadline,
-      demandFresh: assertSafe,
-      field: view,
+      assertSafe,
+      view,
       subjects,
     });
     passes.push(pass);
@@ -101,15 +98,15 @@ function reportGone({ document, progress }: Context, nodes: readonly { readonly 
   if (gone.length > 0) progress(`gone since the review: ${gone.join(", ")}`);
 }
 
-const namesOf = (subjects: readonly Subject[]): string =>
+const namesOf = (subjects: readonly TerminationSubject[]): string =>
   subjects.map(({ node, instance }) => node ?? instance).join(", ");
 
-const selectionText = ({ vpc, apart }: DrainWorkersSpec): string => placeText({ vpc, groups: apart?.from });
+const workersText = ({ vpc, apart }: DrainWorkersSpec): string => selectionText({ vpc, groups: apart?.from });
 
 function outcomeOf(spec: DrainWorkersSpec, passes: readonly Pass[], file: string): Outcome {
   const workers = passes.flatMap(({ terminations }) => terminations);
   const [first] = passes;
-  const selection = selectionText(spec);
+  const selection = workersText(spec);
   if (first === undefined)
     return { summary: `${selection} has no worker to drain`, seen: { vpc: spec.vpc, workers } };
   const seconds = passes.reduce((sum, { report }) => sum + report.seconds, 0);

@@ -7,22 +7,22 @@ import type { DrainState } from "../drain/progress.ts";
 import { drainNodes, type DrainReport } from "../drain/index.ts";
 import type { Journal } from "../runtime/journal.ts";
 import type { DrainView } from "../drain/view.ts";
-import type { Termination, EndingEntry, Step, Subject } from "./termination-steps.ts";
-import { Terminations, type EndingTiming } from "./terminations.ts";
-import type { Field } from "./view.ts";
+import type { Termination, TerminationEntry, Step, TerminationSubject } from "./termination-steps.ts";
+import { Terminations, type TerminationTiming } from "./terminations.ts";
+import type { WorkersView } from "./view.ts";
 import type { DrainWorkersSpec } from "./spec.ts";
 
 export interface PassArgs {
   readonly spec: DrainWorkersSpec;
   readonly aws: AwsSide;
-  readonly journal: Journal<EndingEntry>;
-  readonly timing: EndingTiming;
+  readonly journal: Journal<TerminationEntry>;
+  readonly timing: TerminationTiming;
   /** Milliseconds since the epoch. */
   readonly deadline: number;
   /** The last check before instances are terminated. Throws Refusal. */
-  readonly demandFresh: () => Promise<void>;
-  readonly field: Field;
-  readonly subjects: readonly Subject[];
+  readonly assertSafe: () => Promise<void>;
+  readonly view: WorkersView;
+  readonly subjects: readonly TerminationSubject[];
 }
 
 export interface Pass {
@@ -32,7 +32,7 @@ export interface Pass {
 
 export async function drainPass(context: Context, args: PassArgs): Promise<Pass> {
   const { spec, deadline, subjects } = args;
-  const { inventory } = args.field;
+  const { inventory } = args.view;
   const known = new Set(inventory.nodes.map(({ uid }) => uid));
   const withNode = subjects.filter(({ nodeUid }) => nodeUid !== null && known.has(nodeUid));
   const nodes = drainOrder(
@@ -65,20 +65,20 @@ export async function drainPass(context: Context, args: PassArgs): Promise<Pass>
   }
 }
 
-const lastStep = ({ endInstances, groups }: DrainWorkersSpec, { group }: Subject): Step =>
+const lastStep = ({ endInstances, groups }: DrainWorkersSpec, { group }: TerminationSubject): Step =>
   endInstances && groups.includes(group) ? "removed" : "untargeted";
 
 const terminationsOf = (context: Context, args: PassArgs, view: DrainView): Terminations =>
   new Terminations({
     ...args,
     context,
-    vpcId: args.field.vpcId,
+    vpcId: args.view.vpcId,
     isEmpty: (node) => {
       const { evict, terminating, refuse } = view.bucketsOf(node, args.spec.acknowledge);
       return evict.length + terminating.length + refuse.length === 0;
     },
     isEmptyNow: (node) => view.isEmptyNow(node, args.spec.acknowledge),
-    assertSafe: args.demandFresh,
+    assertSafe: args.assertSafe,
     onRound: () => {
       view.wake();
     },
@@ -88,7 +88,7 @@ function hooksOf(
   context: Context,
   spec: DrainWorkersSpec,
   terminations: Terminations,
-  subjects: readonly Subject[],
+  subjects: readonly TerminationSubject[],
 ): DrainHooks {
   const byNode = new Map(subjects.map((subject) => [subject.node, subject]));
   let reportedAt = 0;

@@ -7,10 +7,10 @@ import { judge } from "../../analysis/conditions/index.ts";
 import { defineRule, type Finding } from "../../analysis/finding.ts";
 import { counted } from "../../analysis/support/text.ts";
 import type { AwsSide } from "../../cluster/aws/side.ts";
-import { sideBySide } from "../../cluster/side-by-side.ts";
+import { mapConcurrently } from "../../cluster/concurrency.ts";
 import { Refusal, type Context } from "../runtime/context.ts";
-import type { Subject } from "./termination-steps.ts";
-import type { Field } from "./view.ts";
+import type { TerminationSubject } from "./termination-steps.ts";
+import type { WorkersView } from "./view.ts";
 import type { DrainWorkersSpec } from "./spec.ts";
 
 const GROUP_MINIMUM = defineRule({
@@ -26,7 +26,7 @@ const CALLS_AT_ONCE = 5;
 /** Throws Refusal with every problem that would stop the drain or a termination halfway. */
 export function assertDrainPossible(
   spec: DrainWorkersSpec,
-  { inventory, aws, groups, subjects }: Field,
+  { inventory, aws, groups, subjects }: WorkersView,
 ): void {
   const { vpc: from, to, labels, acknowledge, apart } = spec;
   const capacity = judge(
@@ -53,7 +53,7 @@ export function assertDrainPossible(
 /** AWS refuses a termination that would take a group below its minimum, but reports that only when it is requested. */
 export function sizeFindings(
   { name, min, desired, instances }: GroupFacts,
-  subjects: readonly Subject[],
+  subjects: readonly TerminationSubject[],
 ): Finding[] {
   const selected = new Set(subjects.map(({ instance }) => instance));
   const toTerminate = instances.filter(
@@ -78,7 +78,7 @@ export async function suspendProcesses(
   aws: AwsSide,
   groups: readonly GroupFacts[],
 ): Promise<void> {
-  await sideBySide(groups, CALLS_AT_ONCE, async ({ name, suspended }) => {
+  await mapConcurrently(groups, CALLS_AT_ONCE, async ({ name, suspended }) => {
     const running = quiet.filter((process) => !suspended.includes(process));
     if (running.length === 0) return;
     await aws.suspend(name, running);

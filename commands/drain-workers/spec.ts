@@ -1,6 +1,6 @@
 /** The spec in the document of `drain-workers`. */
 import { z } from "zod";
-import { Apart } from "../../analysis/conditions/vpc/selection.ts";
+import { GroupsBySide } from "../../analysis/conditions/vpc/selection.ts";
 import { AwsAccess } from "../../cluster/aws/access.ts";
 import { DrainSpec } from "../drain/index.ts";
 import { FreshSpec } from "../etcd/fresh-snapshot.ts";
@@ -15,7 +15,7 @@ export const DrainWorkersSpec = DrainSpec.omit({ nodes: true })
     /** Selects only nodes that have all these labels. */
     labels: z.record(z.string(), z.string()),
     /** Distinguishes the two sets of workers by Auto Scaling group if they share a VPC. */
-    apart: Apart.optional(),
+    apart: GroupsBySide.optional(),
     /** Only instances of these Auto Scaling groups are terminated. Other instances are drained and deregistered. */
     groups: z.array(z.string()),
     /** The processes to suspend in these groups (Auto Scaling API, SuspendProcesses). */

@@ -22,13 +22,13 @@ export const STEPS = [
 export type Step = (typeof STEPS)[number];
 
 /** A line of the journal. */
-export interface EndingEntry extends Subject {
+export interface TerminationEntry extends TerminationSubject {
   readonly at: string;
   readonly step: Step;
   readonly detail: string | null;
 }
 
-export interface Subject {
+export interface TerminationSubject {
   /** Null if the instance never became a Node. */
   readonly node: string | null;
   readonly nodeUid: string | null;
@@ -37,10 +37,10 @@ export interface Subject {
 }
 
 export class Termination {
-  readonly subject: Subject;
+  readonly subject: TerminationSubject;
   /** The final step. It is `untargeted` if something else terminates the instance. */
   readonly last: Step;
-  readonly #journal: Journal<EndingEntry>;
+  readonly #journal: Journal<TerminationEntry>;
   readonly #now: () => Date;
   readonly #steps = new Map<Step, string>();
   /** The group accepted the request. A second one would lower the desired capacity again (kubernetes/autoscaler#5411). */
@@ -53,7 +53,7 @@ export class Termination {
   /** Index of the last step that this run has confirmed. */
   #confirmed = -1;
 
-  constructor(subject: Subject, last: Step, journal: Journal<EndingEntry>, now: () => Date) {
+  constructor(subject: TerminationSubject, last: Step, journal: Journal<TerminationEntry>, now: () => Date) {
     this.subject = subject;
     this.last = last;
     this.#journal = journal;

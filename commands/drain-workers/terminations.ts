@@ -9,7 +9,7 @@ import type { GroupFacts, InstanceFacts, TargetGroupFacts } from "../../analysis
 import { defineRule, type Finding } from "../../analysis/finding.ts";
 import type { AttachmentFacts } from "../../analysis/inventory.ts";
 import { instanceIdOf } from "../../analysis/vpc/select.ts";
-import { deleteNode, leaveBalancers } from "../../cluster/actions.ts";
+import { deleteNode, excludeFromLoadBalancers } from "../../cluster/actions.ts";
 import { AWS_UNREACHABLE, AwsError } from "../../cluster/aws/error.ts";
 import type { AwsSide } from "../../cluster/aws/side.ts";
 import { nodeFacts } from "../../cluster/inventory.ts";
@@ -17,8 +17,13 @@ import { attachmentFacts } from "../../cluster/storage.ts";
 import { pause, throwIfStopped } from "../../cluster/interrupt.ts";
 import { Refusal, type Context } from "../runtime/context.ts";
 import type { Journal } from "../runtime/journal.ts";
-import { passes } from "../../cluster/patience.ts";
-import { Termination, type EndingEntry, type Step, type Subject } from "./termination-steps.ts";
+import { isTransient } from "../../cluster/retry.ts";
+import {
+  Termination,
+  type TerminationEntry,
+  type Step,
+  type TerminationSubject,
+} from "./termination-steps.ts";
 
 const INSTANCE_STAYS = defineRule({
   code: "INSTANCE-STAYS",
@@ -30,7 +35,7 @@ const INSTANCE_STAYS = defineRule({
 export interface TerminationsArgs {
   readonly context: Context;
   readonly aws: AwsSide;
-  readonly journal: Journal<EndingEntry>;
+  readonly journal: Journal<TerminationEntry>;
   /** The VPC whose target groups may contain the instances. */
   readonly vpcId: string;
   /** Milliseconds since the epoch. */
@@ -42,17 +47,17 @@ export interface TerminationsArgs {
   /** The last check before instances are terminated. Throws Refusal. */
   readonly assertSafe: () => Promise<void>;
   readonly onRound: () => void;
-  readonly timing: EndingTiming;
+  readonly timing: TerminationTiming;
 }
 
-export interface EndingTiming {
+export interface TerminationTiming {
   /** Pause between rounds. */
-  readonly lookMs: number;
+  readonly pollMs: number;
   /** How long the cloud's node controller may take to delete the Node once it is NotReady. */
   readonly nodeGraceMs: number;
 }
 
-export const ENDING_TIMING: EndingTiming = { lookMs: 2_000, nodeGraceMs: 10_000 };
+export const TERMINATION_TIMING: TerminationTiming = { pollMs: 2_000, nodeGraceMs: 10_000 };
 
 /** These errors mean that the group or AWS is busy. The next round retries. */
 const TRY_AGAIN = new Set([
@@ -102,7 +107,7 @@ export class Terminations {
   }
 
   /** @param last the final step for this instance */
-  add(subject: Subject, last: Step): void {
+  add(subject: TerminationSubject, last: Step): void {
     if (this.#terminations.has(subject.instance)) return;
     const { journal, context } = this.#args;
     this.#terminations.set(subject.instance, new Termination(subject, last, journal, context.now));
@@ -127,7 +132,7 @@ export class Terminations {
         onRound();
         // Rounds are slow in a large or throttled account. Back off, because other clients share its rate limits.
         const took = Math.min(performance.now() - began, MAX_PAUSE_MS);
-        await pause(Math.max(timing.lookMs, took), signal);
+        await pause(Math.max(timing.pollMs, took), signal);
       }
     } catch (error) {
       if (this.#isStopped()) return;
@@ -161,7 +166,7 @@ export class Terminations {
     try {
       await this.#round();
     } catch (error) {
-      if (!passes(error)) throw error;
+      if (!isTransient(error)) throw error;
       for (const termination of this.all) if (!termination.done) termination.wait(error.message);
     }
   }
@@ -216,7 +221,7 @@ export class Terminations {
     const { aws, vpcId, context } = this.#args;
     // Otherwise the controller for Services of type LoadBalancer would register these nodes again.
     for (const { subject } of terminations.filter((termination) => !termination.reached("deregistered")))
-      if (subject.node !== null) await leaveBalancers(context.api, subject.node);
+      if (subject.node !== null) await excludeFromLoadBalancers(context.api, subject.node);
     const targetGroups = (await aws.targetGroups()).filter((group) => group.vpcId === vpcId);
     const ids = new Set(terminations.map((termination) => termination.subject.instance));
     for (const group of targetGroups) {
@@ -252,7 +257,7 @@ export class Terminations {
     );
     const lifecycles = lifecyclesOf(groups);
     const { context, timing } = this.#args;
-    const recently = context.now().getTime() - UNANSWERED_ROUNDS * timing.lookMs;
+    const recently = context.now().getTime() - UNANSWERED_ROUNDS * timing.pollMs;
     const due: Termination[] = [];
     for (const termination of terminations) {
       const { instance } = termination.subject;
@@ -314,9 +319,9 @@ export class Terminations {
         termination.unansweredAt = this.#args.context.now().getTime();
       // If the instance disappeared just before the call, the next round notices.
       const gone = /not found|no longer|does not exist/i.test(error.message);
-      if (!gone && !TRY_AGAIN.has(error.code) && !passes(error)) throw error;
+      if (!gone && !TRY_AGAIN.has(error.code) && !isTransient(error)) throw error;
       termination.wait(error.message);
-      return !passes(error);
+      return !isTransient(error);
     }
     termination.requested = true;
     termination.wait("its Auto Scaling group is terminating it");

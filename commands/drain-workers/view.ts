@@ -7,31 +7,31 @@ import { readInventory } from "../../cluster/inventory.ts";
 import { selectWorkers } from "../runtime/aws.ts";
 import type { Context } from "../runtime/context.ts";
 import type { Journal } from "../runtime/journal.ts";
-import type { EndingEntry, Subject } from "./termination-steps.ts";
+import type { TerminationEntry, TerminationSubject } from "./termination-steps.ts";
 import type { DrainWorkersSpec } from "./spec.ts";
 
-export interface Field {
+export interface WorkersView {
   readonly inventory: Inventory;
   readonly aws: AwsFacts;
   readonly vpcId: string;
   /** The Auto Scaling groups that the config names. */
   readonly groups: readonly GroupFacts[];
   /** The workers, then instances that an earlier run did not finish, then instances without a Node. */
-  readonly subjects: readonly Subject[];
+  readonly subjects: readonly TerminationSubject[];
 }
 
 export async function readWorkers(
   context: Context,
   spec: DrainWorkersSpec,
   aws: AwsSide,
-  journal: Journal<EndingEntry>,
-): Promise<Field> {
+  journal: Journal<TerminationEntry>,
+): Promise<WorkersView> {
   const [facts, inventory] = await Promise.all([aws.facts(), readInventory(context.api)]);
   const { vpc, labels, apart } = spec;
   const selection = { vpc, labels, groups: apart?.from, clusterTag: spec.aws.clusterTag };
   const found = selectWorkers(inventory, facts, selection);
-  const subjects = new Map<string, Subject>();
-  const add = (subject: Subject): void => {
+  const subjects = new Map<string, TerminationSubject>();
+  const add = (subject: TerminationSubject): void => {
     if (!subjects.has(subject.instance)) subjects.set(subject.instance, subject);
   };
   for (const { node, instance } of found.workers)
@@ -53,7 +53,7 @@ export async function readWorkers(
   };
 }
 
-export function unfinished({ entries }: Journal<EndingEntry>): Subject[] {
+export function unfinished({ entries }: Journal<TerminationEntry>): TerminationSubject[] {
   const removed = new Set(entries.filter(({ step }) => step === "removed").map(({ instance }) => instance));
   return entries
     .filter(({ instance }) => !removed.has(instance))

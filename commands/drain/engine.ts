@@ -7,12 +7,12 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { BudgetFacts, PodFacts } from "../../analysis/inventory.ts";
 import { cordon, evict } from "../../cluster/actions.ts";
 import { ApiError } from "../../cluster/api.ts";
-import { sideBySide } from "../../cluster/side-by-side.ts";
+import { mapConcurrently } from "../../cluster/concurrency.ts";
 import { throwIfStopped } from "../../cluster/interrupt.ts";
 import type { Context } from "../runtime/context.ts";
-import { passes } from "../../cluster/patience.ts";
+import { isTransient } from "../../cluster/retry.ts";
 import { entryOf, referenceOf } from "./entry.ts";
-import type { Entry, Journal } from "../runtime/journal.ts";
+import type { EvictionEntry, Journal } from "../runtime/journal.ts";
 import { stateOf, type DrainState } from "./progress.ts";
 import { EvictionQueue, type Lane } from "./queue.ts";
 import type { DrainHooks, DrainSettings } from "./settings.ts";
@@ -38,12 +38,12 @@ export class DrainEngine {
   readonly #context: Context;
   readonly #settings: DrainSettings;
   readonly #view: DrainView;
-  readonly #journal: Journal<Entry>;
+  readonly #journal: Journal<EvictionEntry>;
   readonly #hooks: DrainHooks | undefined;
   readonly #queue: EvictionQueue;
   readonly #requested = new Set<string>();
   /** Evictions that the API server accepted, by UID, until the pod is gone. */
-  readonly #accepted = new Map<string, Entry>();
+  readonly #accepted = new Map<string, EvictionEntry>();
   readonly #retryAt = new Map<string, number>();
   /** How many times in a row each pod's eviction failed although its budgets seemed to allow it. */
   readonly #races = new Map<string, number>();
@@ -72,7 +72,7 @@ export class DrainEngine {
     context: Context,
     settings: DrainSettings,
     view: DrainView,
-    journal: Journal<Entry>,
+    journal: Journal<EvictionEntry>,
     hooks?: DrainHooks,
   ) {
     this.#context = context;
@@ -192,7 +192,7 @@ export class DrainEngine {
       await this.#view.readWorkloads();
       return true;
     } catch (error) {
-      if (!passes(error)) throw error;
+      if (!isTransient(error)) throw error;
       this.#reportOutage(error.message);
       return false;
     }
@@ -209,7 +209,7 @@ export class DrainEngine {
       .slice(this.#nextNode, this.#nextNode + Math.max(left, 0))
       .filter((node) => !this.#cordoned.has(node));
     if (due.length === 0) return true;
-    return !(await sideBySide(due, REQUESTS_AT_ONCE, (node) => this.#cordonOnce(node))).includes(false);
+    return !(await mapConcurrently(due, REQUESTS_AT_ONCE, (node) => this.#cordonOnce(node))).includes(false);
   }
 
   async #cordonOnce(node: string): Promise<boolean> {
@@ -219,7 +219,7 @@ export class DrainEngine {
       if (await cordon(api, node, `${document.stack}@${document.stage}`))
         this.#report(`node/${node} cordoned`);
     } catch (error) {
-      if (passes(error) || (error instanceof ApiError && error.status === 409)) {
+      if (isTransient(error) || (error instanceof ApiError && error.status === 409)) {
         this.#reportOutage(error.message);
         return false;
       }
@@ -376,7 +376,7 @@ export class DrainEngine {
     });
   }
 
-  async #write(event: Entry["event"], pod: PodFacts): Promise<Entry> {
+  async #write(event: EvictionEntry["event"], pod: PodFacts): Promise<EvictionEntry> {
     const entry = entryOf(event, pod, this.#view, this.#context.now());
     await this.#journal.write(entry);
     return entry;

@@ -1,10 +1,15 @@
 /** Converts between pods and entries in a drain's journal. */
 import type { BudgetFacts, PodFacts } from "../../analysis/inventory.ts";
 import type { PodReference } from "../../analysis/budgets/unprotected.ts";
-import type { Entry } from "../runtime/journal.ts";
+import type { EvictionEntry } from "../runtime/journal.ts";
 import type { DrainView } from "./view.ts";
 
-export function entryOf(event: Entry["event"], pod: PodFacts, view: DrainView, now: Date): Entry {
+export function entryOf(
+  event: EvictionEntry["event"],
+  pod: PodFacts,
+  view: DrainView,
+  now: Date,
+): EvictionEntry {
   const budgets = view.budgetsOf(pod);
   const ready = budgets.length === 0 ? view.siblings.peakOf(pod) : null;
   return {
@@ -20,7 +25,7 @@ export function entryOf(event: Entry["event"], pod: PodFacts, view: DrainView, n
 }
 
 /** Recovers the namespace and controller of a pod that may be gone. */
-export function referenceOf({ pod, owner }: Entry): PodReference {
+export function referenceOf({ pod, owner }: EvictionEntry): PodReference {
   const [namespace = ""] = pod.split("/");
   const [kind = "", name = ""] = owner?.split("/") ?? [];
   return { namespace, controller: owner === null ? null : { kind, name, uid: "" } };

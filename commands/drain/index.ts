@@ -7,11 +7,11 @@ import { readInventory } from "../../cluster/inventory.ts";
 import { printTable } from "../../cluster/tables.ts";
 import { defineCommand, Refusal, type Context } from "../runtime/context.ts";
 import { judge } from "../../analysis/conditions/index.ts";
-import { patiently } from "../../cluster/patience.ts";
+import { withRetries } from "../../cluster/retry.ts";
 import { holdsSteadily } from "../runtime/steady.ts";
 import { DrainEngine } from "./engine.ts";
 import type { DrainHooks } from "./settings.ts";
-import { Journal, type Entry } from "../runtime/journal.ts";
+import { Journal, type EvictionEntry } from "../runtime/journal.ts";
 import { drainText } from "./text.ts";
 import { DrainView } from "./view.ts";
 
@@ -59,7 +59,7 @@ export async function drainNodes(
   const watches = new AbortController();
   try {
     const signal = AbortSignal.any([context.signal, watches.signal]);
-    const view = await patiently(context, () => DrainView.open(context.api, signal, options.inventory));
+    const view = await withRetries(context, () => DrainView.open(context.api, signal, options.inventory));
     const parameters = { nodes: [...spec.nodes], acknowledge: [...spec.acknowledge] };
     const refusals = judge(
       { inventory: view.start },
@@ -72,7 +72,7 @@ export async function drainNodes(
       context.document.stage,
       `evictions-${spec.since}-${options.journal ?? spec.nodes[0] ?? ""}.jsonl`,
     );
-    const journal = await Journal.open<Entry>(file);
+    const journal = await Journal.open<EvictionEntry>(file);
     const before = journal.entries.length;
     const started = context.now().getTime();
     await new DrainEngine(context, spec, view, journal, options.hooks?.(view)).run();
@@ -127,6 +127,6 @@ async function listPodsWhenReady(context: Context, spec: DrainSpec, namespace: s
   });
   if (findings.length > 0) throw new Refusal("the replacement pods are not Ready", findings);
   return (
-    await patiently(context, () => printTable(context.api, `/api/v1/namespaces/${namespace}/pods`, true))
+    await withRetries(context, () => printTable(context.api, `/api/v1/namespaces/${namespace}/pods`, true))
   ).slice(1);
 }

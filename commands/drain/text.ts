@@ -1,9 +1,13 @@
 /** Builds the output of `kubectl drain` from the journal, so that it is complete even if the drain took several runs. */
 import { podKey } from "../../analysis/drain/filters.ts";
-import type { Entry, Journal } from "../runtime/journal.ts";
+import type { EvictionEntry, Journal } from "../runtime/journal.ts";
 import type { DrainView } from "./view.ts";
 
-export function drainText(nodes: readonly string[], view: DrainView, journal: Journal<Entry>): string[] {
+export function drainText(
+  nodes: readonly string[],
+  view: DrainView,
+  journal: Journal<EvictionEntry>,
+): string[] {
   return nodes.flatMap((node) => {
     const daemons = view.skippedDaemons(node).map(podKey);
     return [

@@ -8,9 +8,9 @@ import { z } from "zod";
 import { SteadySpec } from "../../analysis/documents/steady.ts";
 import { defineRule, type Finding } from "../../analysis/finding.ts";
 import type { MachineConfigFacts } from "../../analysis/server/facts.ts";
-import { endpointPatch, issuerArgs, placeIssuer, type Issuers } from "../../analysis/server/issuers.ts";
+import { endpointPatch, issuerArgs, withIssuer, type Issuers } from "../../analysis/server/issuers.ts";
 import { pause } from "../../cluster/interrupt.ts";
-import { patiently } from "../../cluster/patience.ts";
+import { withRetries } from "../../cluster/retry.ts";
 import { TalosAccess, Talosctl } from "../../cluster/talos/talosctl.ts";
 import { audiencesOf, isAccepted, issuerOf } from "../../cluster/talos/tokens.ts";
 import { defineCommand, Refusal, type Context, type Outcome } from "../runtime/context.ts";
@@ -105,7 +105,7 @@ async function change(context: Context, spec: Spec, keep: boolean): Promise<Outc
   const { keeper } = spec;
   const former =
     keeper !== undefined && spec.place === "first"
-      ? await patiently(context, () => recallIssuers(context.api, keeper), 500)
+      ? await withRetries(context, () => recallIssuers(context.api, keeper), 500)
       : null;
   const watch = new OutageWatch(context.api);
   const seen: Record<string, unknown> = {};
@@ -187,7 +187,7 @@ class Trial {
     const { issuer } = this.#spec;
     if (before.issuers.includes(issuer)) return;
     await this.#requireMatchesConfig(before);
-    const all = placeIssuer(before, issuer, "last");
+    const all = withIssuer(before, issuer, "last");
     const patch = yaml(endpointPatch(before.endpoint, issuerArgs(all)));
     const file = await this.#context.artefact("issuers.patch.yaml", patch);
     this.#context.progress(
@@ -282,8 +282,8 @@ class Trial {
     const patch = yaml(endpointPatch(endpoint, overlap ? issuerArgs(wanted) : null));
     this.#file = await this.#context.artefact("endpoint.patch.yaml", patch);
     if (overlap && place === "only" && keeper !== undefined)
-      await patiently(this.#context, () => rememberIssuers(api, keeper, before), 500);
-    const token = overlap ? await patiently(this.#context, () => newToken(this.#context)) : null;
+      await withRetries(this.#context, () => rememberIssuers(api, keeper, before), 500);
+    const token = overlap ? await withRetries(this.#context, () => newToken(this.#context)) : null;
     const preview = await this.#editor.patch(this.#file, "try", ["--dry-run"]);
     // Print only the changed lines, because the surrounding machine config contains keys.
     for (const line of changedLines(preview)) progress(`  ${line}`);
@@ -293,7 +293,7 @@ class Trial {
     await this.#editor.patch(this.#file, "try");
     if (!(await this.#waitForRestart(wanted))) return null;
     const accepted =
-      token === null ? null : await patiently(this.#context, () => isAccepted(api, token), 500);
+      token === null ? null : await withRetries(this.#context, () => isAccepted(api, token), 500);
     if (accepted === false) {
       throw new Refusal(
         "a token from the old issuer was rejected; Talos rolls the trial back automatically",
@@ -343,7 +343,7 @@ class Trial {
     const { endpoint, issuer, place, overlap } = this.#spec;
     if (!overlap) return { issuers: [endpoint], audiences: [endpoint] };
     const { issuers: more = [], audiences: others = [] } = this.#former ?? {};
-    return placeIssuer(
+    return withIssuer(
       { issuers: [...issuers, ...more], audiences: [...audiences, ...others] },
       issuer,
       place,

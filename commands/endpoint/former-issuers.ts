@@ -2,7 +2,7 @@
 import type { V1Node } from "@kubernetes/client-node";
 import { z } from "zod";
 import type { Issuers } from "../../analysis/server/issuers.ts";
-import { setMark } from "../../cluster/actions.ts";
+import { annotateNode } from "../../cluster/actions.ts";
 import type { Api } from "../../cluster/api.ts";
 
 /** This annotation holds `Issuers` as JSON. */
@@ -11,7 +11,7 @@ const FORMER_ISSUERS = "cluster-migration/former-issuers";
 const Former = z.object({ issuers: z.array(z.string()), audiences: z.array(z.string()) });
 
 export const rememberIssuers = (api: Api, node: string, { issuers, audiences }: Issuers): Promise<void> =>
-  setMark(api, node, FORMER_ISSUERS, JSON.stringify({ issuers, audiences }));
+  annotateNode(api, node, FORMER_ISSUERS, JSON.stringify({ issuers, audiences }));
 
 /** Returns null if the Node stores none. */
 export async function recallIssuers(api: Api, node: string): Promise<Issuers | null> {

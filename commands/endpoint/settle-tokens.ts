@@ -8,7 +8,7 @@ import { ALLOW_RESTART } from "../../analysis/server/token-life.ts";
 import { Owners } from "../../analysis/workloads/owners.ts";
 import { NO_INVENTORY } from "../../analysis/world.ts";
 import { readInventory } from "../../cluster/inventory.ts";
-import { patiently } from "../../cluster/patience.ts";
+import { withRetries } from "../../cluster/retry.ts";
 import { TalosAccess, Talosctl } from "../../cluster/talos/talosctl.ts";
 import { readTokens, type PodToken } from "../../cluster/talos/tokens.ts";
 import { defineCommand, Refusal, type Context, type Outcome } from "../runtime/context.ts";
@@ -39,7 +39,7 @@ export const settleTokens = defineCommand({
 export async function renewTokens(context: Context, spec: Spec): Promise<Outcome> {
   const talos = new Talosctl(spec.talos, { signal: context.signal });
   const look = (): Promise<readonly PodToken[]> => readTokens(context.api, talos, spec.machines);
-  const before = await patiently(context, look);
+  const before = await withRetries(context, look);
   const old = before.filter((one) => one.issuer !== spec.issuer || !one.accepted);
   const refused = before.filter((one) => !one.accepted);
   context.progress(`${before.length} tokens, ${old.length} from the old issuer, ${refused.length} rejected`);
@@ -48,7 +48,7 @@ export async function renewTokens(context: Context, spec: Spec): Promise<Outcome
   const slow = old.filter(({ renewsAt }) => renewsAt !== undefined && Date.parse(renewsAt) > deadline);
   const mayRestart = spec.restart || spec.restartSlow === true;
   const restarted = mayRestart
-    ? await patiently(context, () => restartPods(context, spec.restart ? old : slow, spec.since))
+    ? await withRetries(context, () => restartPods(context, spec.restart ? old : slow, spec.since))
     : new Set();
   const late = slow.filter(({ pod }) => !restarted.has(pod)).map((token) => lateFinding(token, mayRestart));
   if (late.length > 0) throw new Refusal(`${late.length} tokens will not be renewed in time`, late);

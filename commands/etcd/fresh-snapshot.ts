@@ -1,7 +1,7 @@
 /** The last guard before an irreversible step: its snapshot must exist and be intact, verified and fresh. */
 import { z } from "zod";
 import type { SnapshotFacts as FileFacts } from "../../analysis/etcd/facts.ts";
-import { checkSnapshot } from "../../analysis/etcd/snapshot.ts";
+import { snapshotFindings } from "../../analysis/etcd/snapshot.ts";
 import type { Finding } from "../../analysis/finding.ts";
 import { EtcdAccess, EtcdTool } from "../../cluster/etcd/tool.ts";
 import { Refusal, type Context } from "../runtime/context.ts";
@@ -32,7 +32,7 @@ export class FreshSnapshot {
    * Replaces a snapshot that is too old. Throws Refusal if etcd is not the one that was reviewed, or if the snapshot
    * is missing, was modified, or comes from another cluster.
    */
-  async demand(): Promise<void> {
+  async ensure(): Promise<void> {
     await this.#requireReviewedMembers();
     let findings = await this.#findings();
     if (
@@ -62,7 +62,7 @@ export class FreshSnapshot {
 
   async #findings(): Promise<Finding[]> {
     const context = this.#context;
-    return checkSnapshot({
+    return snapshotFindings({
       snapshot: this.#snapshot === null ? null : await inspectFile(this.#snapshot),
       now: context.now().toISOString(),
       maxAgeMinutes: this.#spec.maxAgeMinutes,

@@ -9,11 +9,11 @@ import { TWO_VOTERS_SINCE } from "../../analysis/conditions/server/volumes.ts";
 import { SteadySpec } from "../../analysis/documents/steady.ts";
 import { memberFindings } from "../../analysis/etcd/health.ts";
 import { defineRule, type Finding } from "../../analysis/finding.ts";
-import { setMark } from "../../cluster/actions.ts";
+import { annotateNode } from "../../cluster/actions.ts";
 import { expandHome } from "../../cluster/connect.ts";
 import { EtcdAccess, EtcdTool, readEtcd } from "../../cluster/etcd/tool.ts";
-import { patiently } from "../../cluster/patience.ts";
-import { ApiPlace, isReadyAt, MachineRef } from "../../cluster/talos/machines.ts";
+import { withRetries } from "../../cluster/retry.ts";
+import { ApiEndpoint, isReadyAt, MachineRef } from "../../cluster/talos/machines.ts";
 import { TalosAccess, Talosctl, TalosError } from "../../cluster/talos/talosctl.ts";
 import { defineCommand, Refusal, type Context } from "../runtime/context.ts";
 import { waitOrRefuse, holdsSteadily } from "../runtime/steady.ts";
@@ -54,7 +54,7 @@ const Spec = z.strictObject({
   machine: MachineRef,
   /** The path of its complete machine config. */
   config: z.string(),
-  api: ApiPlace,
+  api: ApiEndpoint,
   steady: SteadySpec,
 });
 type Spec = z.output<typeof Spec>;
@@ -74,7 +74,7 @@ export const joinMember = defineCommand({
         { looks },
       );
     }
-    const since = await patiently(context, () => markTwoVoters(context, spec.machine.node));
+    const since = await withRetries(context, () => markTwoVoters(context, spec.machine.node));
     return {
       summary: `${spec.machine.node} is an in-sync voter. QUORUM NEEDS BOTH VOTERS since ${since}, so apply the next stages immediately`,
       seen: { looks, since },
@@ -91,7 +91,7 @@ async function applyFirstConfig(
 ): Promise<void> {
   const failure = `${address} cannot be reached; the old machine still serves`;
   await waitOrRefuse(context, { ...steady, successes: 1 }, failure, async () => {
-    if ((await talos.look(["version"], address)) !== null) {
+    if ((await talos.read(["version"], address)) !== null) {
       context.progress(`${address}: already has a config for this cluster`);
       return [];
     }
@@ -159,6 +159,6 @@ async function markTwoVoters({ api, now }: Context, node: string): Promise<strin
   const marked = (await api.get<V1Node>(path)).metadata?.annotations?.[TWO_VOTERS_SINCE];
   if (marked !== undefined) return marked;
   const since = now().toISOString();
-  await setMark(api, node, TWO_VOTERS_SINCE, since);
+  await annotateNode(api, node, TWO_VOTERS_SINCE, since);
   return since;
 }

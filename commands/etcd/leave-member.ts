@@ -7,10 +7,10 @@ import { TWO_VOTERS_SINCE } from "../../analysis/conditions/server/volumes.ts";
 import { SteadySpec } from "../../analysis/documents/steady.ts";
 import { memberFindings, type SeenMembers } from "../../analysis/etcd/health.ts";
 import { quorumFindings } from "../../analysis/etcd/quorum.ts";
-import { setMark } from "../../cluster/actions.ts";
+import { annotateNode } from "../../cluster/actions.ts";
 import { EtcdAccess, EtcdTool, readEtcd } from "../../cluster/etcd/tool.ts";
-import { patiently } from "../../cluster/patience.ts";
-import { ApiPlace, MachineRef } from "../../cluster/talos/machines.ts";
+import { withRetries } from "../../cluster/retry.ts";
+import { ApiEndpoint, MachineRef } from "../../cluster/talos/machines.ts";
 import { TalosAccess, Talosctl } from "../../cluster/talos/talosctl.ts";
 import { MachineReset } from "../machines/reset.ts";
 import { defineCommand, Refusal, type Context, type Outcome } from "../runtime/context.ts";
@@ -23,7 +23,7 @@ const Spec = z.strictObject({
   etcd: EtcdAccess,
   leaves: MachineRef,
   stays: MachineRef,
-  api: ApiPlace,
+  api: ApiEndpoint,
   fresh: FreshSpec,
   steady: SteadySpec,
 });
@@ -33,17 +33,17 @@ export const leaveMember = defineCommand({
   name: "leave-member",
   effect: "irreversible",
   spec: Spec,
-  endsNodes: true,
+  removesNodes: true,
   run: async (context, spec): Promise<Outcome> => {
     const { leaves, stays, api, steady } = spec;
     const reset = new MachineReset(context, spec.talos, leaves, stays.address);
     const before = await waitUntilRemovable(context, spec);
     if (hasMember(before, leaves)) {
-      await new FreshSnapshot(context, spec.fresh).demand();
+      await new FreshSnapshot(context, spec.fresh).ensure();
       await reset.mark();
       // This avoids an election. On a follower it does nothing (siderolabs/talos, internal/pkg/etcd/etcd.go, ForfeitLeadership).
       // If it fails, etcd elects the other member anyway.
-      await new Talosctl(spec.talos, { signal: context.signal }).look(
+      await new Talosctl(spec.talos, { signal: context.signal }).read(
         ["etcd", "forfeit-leadership"],
         leaves.address,
       );
@@ -61,7 +61,7 @@ export const leaveMember = defineCommand({
       await context.api.request("/readyz");
       return memberFindings(now, { voters: 1 });
     });
-    await patiently(context, () => setMark(context.api, stays.node, TWO_VOTERS_SINCE, null));
+    await withRetries(context, () => annotateNode(context.api, stays.node, TWO_VOTERS_SINCE, null));
     return {
       summary: `${leaves.node} has left etcd and is off. ${stays.node}:${api.port} is now the only API server`,
       seen: { members: before.members },

@@ -18,12 +18,12 @@ import type { AwsSide } from "../../cluster/aws/side.ts";
 import { EtcdTool, readEtcd } from "../../cluster/etcd/tool.ts";
 import { pause } from "../../cluster/interrupt.ts";
 import { readInventory } from "../../cluster/inventory.ts";
-import { patiently } from "../../cluster/patience.ts";
+import { withRetries } from "../../cluster/retry.ts";
 import { drainPass } from "../drain-workers/pass.ts";
 import { sizeFindings } from "../drain-workers/preflight.ts";
-import type { EndingEntry, Subject } from "../drain-workers/termination-steps.ts";
-import { ENDING_TIMING, type EndingTiming } from "../drain-workers/terminations.ts";
-import { unfinished, type Field } from "../drain-workers/view.ts";
+import type { TerminationEntry, TerminationSubject } from "../drain-workers/termination-steps.ts";
+import { TERMINATION_TIMING, type TerminationTiming } from "../drain-workers/terminations.ts";
+import { unfinished, type WorkersView } from "../drain-workers/view.ts";
 import { withAws } from "../runtime/aws.ts";
 import { defineCommand, Refusal, type Context, type Outcome } from "../runtime/context.ts";
 import { Journal } from "../runtime/journal.ts";
@@ -38,7 +38,7 @@ export const releaseMember = defineCommand({
   effect: "irreversible",
   drains: "member",
   spec: ReleaseSpec,
-  endsNodes: true,
+  removesNodes: true,
   run: (context, spec) =>
     withAws(context, { ...spec.aws, volumeIds: [spec.volume] }, (aws) =>
       release(context, spec, aws, new EtcdTool(spec.fresh.etcd, { signal: context.signal, aws })),
@@ -50,12 +50,12 @@ export async function release(
   spec: ReleaseSpec,
   aws: AwsSide,
   etcd: Etcd,
-  timing: EndingTiming = ENDING_TIMING,
+  timing: TerminationTiming = TERMINATION_TIMING,
 ): Promise<Outcome> {
   const deadline = context.now().getTime() + spec.timeoutSeconds * 1_000;
   const journalFile = await context.path("evidence", context.document.stage, `endings-${spec.since}.jsonl`);
-  const journal = await Journal.open<EndingEntry>(journalFile);
-  const look = () => patiently(context, () => readMemberView(context, spec, aws, journal), timing.lookMs);
+  const journal = await Journal.open<TerminationEntry>(journalFile);
+  const look = () => withRetries(context, () => readMemberView(context, spec, aws, journal), timing.pollMs);
   const first = await look();
   const { subjects, moved } = first;
   if (moved !== undefined && subjects.length === 0) {
@@ -67,7 +67,7 @@ export async function release(
   const guard = new StopGuard(context, spec, aws, etcd);
   if (subjects.length > 0) {
     // The guard no longer applies to an instance that is already shutting down.
-    if (first.running.length > 0) await patiently(context, () => guard.requireStoppable(), timing.lookMs);
+    if (first.running.length > 0) await withRetries(context, () => guard.requireStoppable(), timing.pollMs);
     const args = { spec: drainOf(spec), aws, journal, timing, deadline };
     let view = first;
     for (const group of groupsOf(spec)) {
@@ -76,9 +76,9 @@ export async function release(
         if (own.length === 0) break;
         await drainPass(context, {
           ...args,
-          field: view,
+          view,
           subjects: own,
-          demandFresh: () => guard.requireStoppable(true),
+          assertSafe: () => guard.requireStoppable(true),
         });
         // Pods may have moved to the member's next machine. Also, an instance that registered as a Node during the
         // pass was left running.
@@ -87,7 +87,7 @@ export async function release(
       }
     }
   }
-  if (moved === undefined) await waitForFreeVolume(context, spec, aws, deadline, timing.lookMs);
+  if (moved === undefined) await waitForFreeVolume(context, spec, aws, deadline, timing.pollMs);
   return {
     summary:
       subjects.length === 0
@@ -97,7 +97,7 @@ export async function release(
   };
 }
 
-interface MemberView extends Field {
+interface MemberView extends WorkersView {
   /** The member's instances in the VPC that it leaves, except those that are shutting down. */
   readonly running: readonly InstanceFacts[];
   /** The member's etcd instance in another VPC, if it has already moved. */
@@ -108,14 +108,14 @@ async function readMemberView(
   context: Context,
   spec: ReleaseSpec,
   aws: AwsSide,
-  journal: Journal<EndingEntry>,
+  journal: Journal<TerminationEntry>,
 ): Promise<MemberView> {
   const [facts, inventory] = await Promise.all([aws.facts(), readInventory(context.api)]);
   const [vpc] = vpcsNamed(facts, spec.from);
   const names = groupsOf(spec);
   const own = facts.instances.filter(({ group }) => group !== null && names.includes(group));
   const remaining = own.filter(({ vpcId }) => vpcId === vpc?.id);
-  const subjects = new Map<string, Subject>(
+  const subjects = new Map<string, TerminationSubject>(
     [...unfinished(journal), ...remaining.map((one) => subjectOf(one, inventory.nodes))].map((subject) => [
       subject.instance,
       subject,
@@ -173,7 +173,10 @@ function volumeFindings(facts: AwsFacts, spec: ReleaseSpec, running: readonly In
   );
 }
 
-const subjectOf = ({ id, group }: InstanceFacts, nodes: Field["inventory"]["nodes"]): Subject => {
+const subjectOf = (
+  { id, group }: InstanceFacts,
+  nodes: WorkersView["inventory"]["nodes"],
+): TerminationSubject => {
   const node = nodes.find((one) => instanceIdOf(one) === id);
   return { node: node?.name ?? null, nodeUid: node?.uid ?? null, instance: id, group: group ?? "" };
 };
@@ -202,7 +205,7 @@ class StopGuard {
    */
   async requireStoppable(handOver = false): Promise<void> {
     // A new snapshot can take a while, so the members are checked after it.
-    await this.#fresh.demand();
+    await this.#fresh.ensure();
     const failure = `${this.#spec.member} was not stopped, because etcd cannot do without it now`;
     await waitOrRefuse(this.#context, this.#spec.steady, failure, () => this.#look());
     if (handOver) await this.#handOver();
@@ -264,7 +267,7 @@ async function waitForFreeVolume(
   lookMs: number,
 ): Promise<void> {
   for (let reported = false; ; reported = true) {
-    const volumes = await patiently(context, () => aws.volumes(), lookMs);
+    const volumes = await withRetries(context, () => aws.volumes(), lookMs);
     const volume = volumes.find(({ id }) => id === spec.volume);
     if (volume === undefined) throw new Refusal(`${spec.member} is off`, [volumeAbsent(spec)]);
     if (volume.state === "available" && volume.attachments.length === 0) return;

@@ -30,7 +30,7 @@ import { memberFacts, type EtcdEndpointStatus, type ListedMember } from "../../c
 import { EtcdTool } from "../../cluster/etcd/tool.ts";
 import { throwIfStopped } from "../../cluster/interrupt.ts";
 import { nodeFacts } from "../../cluster/inventory.ts";
-import { passes, patiently } from "../../cluster/patience.ts";
+import { isTransient, withRetries } from "../../cluster/retry.ts";
 import { runProcess } from "../../cluster/process.ts";
 import { withAws } from "../runtime/aws.ts";
 import { defineCommand, Refusal, type Context, type Outcome } from "../runtime/context.ts";
@@ -96,7 +96,7 @@ export async function rejoin(
   etcd: Etcd,
   ready: AskReady,
 ): Promise<Outcome> {
-  const facts = await patiently(context, () => aws.facts(), spec.steady.intervalSeconds * 1_000);
+  const facts = await withRetries(context, () => aws.facts(), spec.steady.intervalSeconds * 1_000);
   const state = new Rejoin({ context, spec, facts, aws, etcd, ready });
   const limits = { ...spec.steady, timeoutSeconds: spec.timeoutSeconds + spec.steady.timeoutSeconds };
   const { findings, looks } = await holdsSteadily(context, limits, () => state.look());
@@ -174,7 +174,7 @@ class Rejoin {
       await markControlPlane(api, node);
       return [];
     } catch (error) {
-      if (!passes(error)) throw error;
+      if (!isTransient(error)) throw error;
       return [MEMBER_NODE(subject, `could not be read or labelled: ${error.message}`)];
     }
   }

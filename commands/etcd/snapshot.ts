@@ -11,7 +11,7 @@ import { etcdToolFindings } from "../../analysis/etcd/tools.ts";
 import { defineRule, describe } from "../../analysis/finding.ts";
 import type { EtcdEndpointStatus } from "../../cluster/etcd/output.ts";
 import { EtcdAccess, EtcdTool } from "../../cluster/etcd/tool.ts";
-import { patiently } from "../../cluster/patience.ts";
+import { withRetries } from "../../cluster/retry.ts";
 import { defineCommand, Refusal, type Context } from "../runtime/context.ts";
 import { sha256OfFile } from "../runtime/files.ts";
 
@@ -76,7 +76,7 @@ export async function takeSnapshot(
   const source =
     access.talos === undefined
       ? chosen
-      : { ...chosen, revision: await patiently(context, () => revisionByApi(context)) };
+      : { ...chosen, revision: await withRetries(context, () => revisionByApi(context)) };
   const etcdutl = await etcd.utlVersion();
   if (etcdutl !== null)
     for (const finding of etcdToolFindings({ servers: [source.version], etcdutl }))

@@ -8,7 +8,7 @@ import type { EtcdEndpointStatus } from "../../cluster/etcd/output.ts";
 import { EtcdTool, type EtcdAccess } from "../../cluster/etcd/tool.ts";
 import { throwIfStopped } from "../../cluster/interrupt.ts";
 import { readInventory } from "../../cluster/inventory.ts";
-import { CLUSTER_NOT_READY } from "../../cluster/patience.ts";
+import { CLUSTER_NOT_READY } from "../../cluster/retry.ts";
 import { Refusal, type Context } from "../runtime/context.ts";
 import { holdsSteadily } from "../runtime/steady.ts";
 

@@ -2,7 +2,7 @@
 import { z } from "zod";
 import { defineRule } from "../../analysis/finding.ts";
 import { pause } from "../../cluster/interrupt.ts";
-import { patiently } from "../../cluster/patience.ts";
+import { withRetries } from "../../cluster/retry.ts";
 import { ProcessError, runProcess } from "../../cluster/process.ts";
 import { KubeadmFlags } from "../../config/upgrade.ts";
 import { Refusal, type Context } from "../runtime/context.ts";
@@ -109,7 +109,7 @@ export class Machine {
         `waiting: the control plane was not ready for kubeadm (attempt ${attempt} of ${KUBEADM_ATTEMPTS})`,
       );
       await pause(1_000, context.signal);
-      await patiently(context, () => context.api.request("/readyz"));
+      await withRetries(context, () => context.api.request("/readyz"));
     }
   }
 

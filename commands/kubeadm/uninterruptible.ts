@@ -8,9 +8,9 @@ import { appendFile, mkdir, open, readFile, rm, stat } from "node:fs/promises";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { pause, throwIfStopped } from "../../cluster/interrupt.ts";
-import { lives } from "../../cluster/pid.ts";
+import { isRunning } from "../../cluster/pid.ts";
 import { ProcessError } from "../../cluster/process.ts";
-import { writeWhole } from "../runtime/files.ts";
+import { writeAtomically } from "../runtime/files.ts";
 
 export interface UninterruptibleOptions {
   /** The output is appended to this file. The pid file is stored next to it. */
@@ -95,10 +95,10 @@ export async function waitForOrphan(options: UninterruptibleOptions): Promise<vo
   if (text === null) return;
   const left = JSON.parse(text) as PidFile;
   const deadline = Date.parse(left.since) + options.timeoutSeconds * 1_000;
-  const isRunning = async (): Promise<boolean> =>
-    lives(left.pid) && (await startOf(left.pid)) === left.started;
-  if (await isRunning()) options.line(`waiting: '${left.command}' from an earlier run is still running`);
-  while (await isRunning()) {
+  const stillRuns = async (): Promise<boolean> =>
+    isRunning(left.pid) && (await startOf(left.pid)) === left.started;
+  if (await stillRuns()) options.line(`waiting: '${left.command}' from an earlier run is still running`);
+  while (await stillRuns()) {
     if (Date.now() > deadline) killGroup(left.pid);
     await pause(POLL_MS, options.signal);
   }
@@ -107,7 +107,7 @@ export async function waitForOrphan(options: UninterruptibleOptions): Promise<vo
 
 async function writePidFile(log: string, pid: number, command: string): Promise<void> {
   const body: PidFile = { pid, started: await startOf(pid), since: new Date().toISOString(), command };
-  await writeWhole(pidFileOf(log), JSON.stringify(body));
+  await writeAtomically(pidFileOf(log), JSON.stringify(body));
 }
 
 /** Reports the complete lines after offset `at`, and at the end a partial line too. Returns the new offset. */

@@ -11,10 +11,10 @@ import { etcdUpgradeFindings, skipsEtcd } from "../../analysis/etcd/upgrade.ts";
 import { blocks, describe, type Finding } from "../../analysis/finding.ts";
 import type { Inventory } from "../../analysis/inventory.ts";
 import { compareVersions } from "../../analysis/versions/versions.ts";
-import { setMark } from "../../cluster/actions.ts";
+import { annotateNode } from "../../cluster/actions.ts";
 import { readInventory } from "../../cluster/inventory.ts";
 import { readKubeadmConfig } from "../../cluster/kubeadm.ts";
-import { patiently } from "../../cluster/patience.ts";
+import { withRetries } from "../../cluster/retry.ts";
 import { FreshSnapshot, FreshSpec } from "../etcd/fresh-snapshot.ts";
 import { defineCommand, Refusal, type Context } from "../runtime/context.ts";
 import { holdsSteadily } from "../runtime/steady.ts";
@@ -41,7 +41,7 @@ export const upgradeControlPlane = defineCommand({
   spec: Spec,
   run: async (context, spec) => {
     const fresh = new FreshSnapshot(context, spec.fresh);
-    const inventory = await patiently(context, () => readInventory(context.api));
+    const inventory = await withRetries(context, () => readInventory(context.api));
     const path = judge(
       { inventory },
       { condition: "upgrade-path", with: { target: spec.target, skipEtcd: true } },
@@ -53,12 +53,12 @@ export const upgradeControlPlane = defineCommand({
       const machine = new Machine(context, spec.machine, node, spec.target);
       await machine.waitForEarlierRun();
       // `kubeadm upgrade node` always runs. It is idempotent, and only kubeadm knows whether work is left.
-      if (spec.step === "apply" && (await patiently(context, () => isApplied(context, spec, node)))) {
+      if (spec.step === "apply" && (await withRetries(context, () => isApplied(context, spec, node)))) {
         context.progress(`the control plane of ${node} is already at ${spec.target}`);
         continue;
       }
       await requireUpgradableEtcd(context, spec, node);
-      await fresh.demand();
+      await fresh.ensure();
       await machine.installKubeadm();
       if (spec.step === "apply") await machine.upgrade("plan");
       // Again, because the installation can take minutes.
@@ -92,7 +92,7 @@ async function requireUpgradableEtcd(
   spec: z.output<typeof Spec>,
   node: string,
 ): Promise<Finding[]> {
-  const [inventory, kubeadm] = await patiently(context, () =>
+  const [inventory, kubeadm] = await withRetries(context, () =>
     Promise.all([readInventory(context.api), readKubeadmConfig(context.api)]),
   );
   const answers = await awaitRestartable(context, node, spec.fresh.etcd, spec.verify);
@@ -103,7 +103,7 @@ async function requireUpgradableEtcd(
 }
 
 const mark = (context: Context, node: string, value: string): Promise<void> =>
-  patiently(context, () => setMark(context.api, node, APPLY_MARK, value), 500);
+  withRetries(context, () => annotateNode(context.api, node, APPLY_MARK, value), 500);
 
 /**
  * An `apply` that this program started is done only if it exited with 0. The API server's version and kubeadm's

@@ -8,7 +8,7 @@ import { judge } from "../../analysis/conditions/index.ts";
 import { SteadySpec } from "../../analysis/documents/steady.ts";
 import { uncordon } from "../../cluster/actions.ts";
 import { readInventory } from "../../cluster/inventory.ts";
-import { patiently } from "../../cluster/patience.ts";
+import { withRetries } from "../../cluster/retry.ts";
 import { drainNodes, DrainSpec } from "../drain/index.ts";
 import { FreshSnapshot, FreshSpec } from "../etcd/fresh-snapshot.ts";
 import { defineCommand, Refusal, type Context } from "../runtime/context.ts";
@@ -45,7 +45,7 @@ export const upgradeNodes = defineCommand({
     const seen: Record<string, unknown> = {};
     for (const [index, node] of spec.nodes.entries()) {
       context.progress(`node ${index + 1} of ${spec.nodes.length}: ${node}`);
-      await fresh.demand();
+      await fresh.ensure();
       seen[node] = await upgradeNode(context, spec, node);
     }
     return { summary: `kubelets at ${spec.target}: ${spec.nodes.join(", ")}`, seen };
@@ -55,7 +55,7 @@ export const upgradeNodes = defineCommand({
 async function upgradeNode(context: Context, spec: z.output<typeof Spec>, node: string): Promise<unknown> {
   const machine = new Machine(context, spec.machine, node, spec.target);
   await machine.waitForEarlierRun();
-  if ((await patiently(context, () => nodeFindings(context, spec.target, node))).length === 0) {
+  if ((await withRetries(context, () => nodeFindings(context, spec.target, node))).length === 0) {
     context.progress(`${node} is already Ready at ${spec.target}`);
     return await returnToService(context, spec, node, { already: spec.target });
   }
@@ -89,7 +89,7 @@ async function returnToService(
       seen,
     );
   }
-  if (await patiently(context, () => uncordon(context.api, node)))
+  if (await withRetries(context, () => uncordon(context.api, node)))
     context.progress(`node/${node} uncordoned`);
   return { ...seen, looks: kubelet.looks };
 }

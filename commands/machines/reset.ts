@@ -10,8 +10,8 @@ import type { V1Node } from "@kubernetes/client-node";
 import { RESET_AT } from "../../analysis/conditions/server/volumes.ts";
 import type { SteadySpec } from "../../analysis/documents/steady.ts";
 import { defineRule, type Finding } from "../../analysis/finding.ts";
-import { deleteNode, setMark } from "../../cluster/actions.ts";
-import { patiently } from "../../cluster/patience.ts";
+import { deleteNode, annotateNode } from "../../cluster/actions.ts";
+import { withRetries } from "../../cluster/retry.ts";
 import type { MachineRef } from "../../cluster/talos/machines.ts";
 import { Talosctl, TalosError, type TalosAccess } from "../../cluster/talos/talosctl.ts";
 import type { Context } from "../runtime/context.ts";
@@ -48,11 +48,11 @@ export class MachineReset {
   }
 
   async answers(address = this.#machine.address): Promise<boolean> {
-    return (await this.#talos.look(["version"], address)) !== null;
+    return (await this.#talos.read(["version"], address)) !== null;
   }
 
   node(): Promise<V1Node | null> {
-    return patiently(this.#context, () =>
+    return withRetries(this.#context, () =>
       this.#context.api.find<V1Node>(`/api/v1/nodes/${this.#machine.node}`),
     );
   }
@@ -61,7 +61,9 @@ export class MachineReset {
   async mark(): Promise<void> {
     const { api, now } = this.#context;
     if ((await this.node()) === null) return;
-    await patiently(this.#context, () => setMark(api, this.#machine.node, RESET_AT, now().toISOString()));
+    await withRetries(this.#context, () =>
+      annotateNode(api, this.#machine.node, RESET_AT, now().toISOString()),
+    );
   }
 
   /** In a graceful reset a control plane leaves etcd after its pods have stopped. */
@@ -104,7 +106,7 @@ export class MachineReset {
     const { node: name } = this.#machine;
     const uid = (await this.node())?.metadata?.uid;
     if (uid === undefined || (document.bound.nodes[name] ?? uid) !== uid) return;
-    await patiently(this.#context, () => deleteNode(api, { name, uid }));
+    await withRetries(this.#context, () => deleteNode(api, { name, uid }));
     progress(`node/${name} deleted`);
   }
 }

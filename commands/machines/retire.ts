@@ -23,14 +23,14 @@ export const retireMachines = defineCommand({
   name: "retire-machines",
   effect: "irreversible",
   spec: Spec,
-  endsNodes: true,
+  removesNodes: true,
   run: async (context, { talos, machines, stays, fresh, steady }) => {
     const snapshot = new FreshSnapshot(context, fresh);
     const done: string[] = [];
     for (const machine of machines) {
       const reset = new MachineReset(context, talos, machine, stays.address);
       if (await reset.answers()) {
-        await snapshot.demand();
+        await snapshot.ensure();
         await reset.mark();
         await reset.start({ graceful: false });
         context.progress(`${machine.node}: reset; its data disks are kept`);

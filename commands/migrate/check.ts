@@ -3,7 +3,7 @@ import { answer, type Question } from "../../analysis/check/index.ts";
 import type { AwsFacts } from "../../analysis/aws.ts";
 import type { World } from "../../analysis/world.ts";
 import { blocks, defineRule, type Finding } from "../../analysis/finding.ts";
-import { openCreateFindings } from "../../analysis/recovery/pending.ts";
+import { pendingCreateFindings } from "../../analysis/recovery/pending.ts";
 import { CLUSTER_TAG } from "../../analysis/vpc/select.ts";
 import { readFiles, type ReadFiles } from "../../cluster/files/index.ts";
 import { Lines } from "../../cluster/files/lines.ts";
@@ -89,7 +89,7 @@ export async function check({
   const pending =
     read.stack === null || (asked !== "stage" && asked !== "apply")
       ? []
-      : openCreateFindings(read.stack.state, read.stack.name ?? "STACK");
+      : pendingCreateFindings(read.stack.state, read.stack.name ?? "STACK");
   if (typeof ask === "object") {
     const { findings, undecided } = answer(withConfig(read.world, config), ask, stageDeletes);
     return report([...pending, ...findings], undecided);

@@ -4,7 +4,7 @@ import path from "node:path";
 import { text } from "node:stream/consumers";
 import type { SnapshotFacts } from "../../analysis/etcd/facts.ts";
 import type { InputFile } from "../../cluster/files/location.ts";
-import { lookAtSnapshot } from "./snapshot-file.ts";
+import { readSnapshotFile } from "./snapshot-file.ts";
 
 export interface OnDisk {
   readonly files: readonly InputFile[];
@@ -25,7 +25,7 @@ export async function readFromDisk(names: readonly string[]): Promise<OnDisk> {
     try {
       for (const file of await filesOf(name)) {
         const kind = file === "-" ? "text" : await kindOf(file);
-        if (kind === "snapshot") snapshot = await lookAtSnapshot(file);
+        if (kind === "snapshot") snapshot = await readSnapshotFile(file);
         else if (kind === "text")
           files.push({ name: file === "-" ? "standard input" : file, text: await textOf(file) });
         else

@@ -6,7 +6,7 @@ import type { World } from "../../analysis/world.ts";
 import { didYouMean } from "../../analysis/support/suggest.ts";
 import { errorText } from "../../analysis/support/text.ts";
 import type { StackConfig } from "../../config/stack.ts";
-import { writeWhole } from "../runtime/files.ts";
+import { writeAtomically } from "../runtime/files.ts";
 import { runProcess } from "../../cluster/process.ts";
 import { stopSignal } from "../runtime/stop.ts";
 import { CONFIG_ACTIONS, isAction, nearestAction, optionsOf, questionOf } from "./actions.ts";
@@ -134,7 +134,7 @@ async function write(
   format: (report: Report) => string,
 ): Promise<void> {
   if (file === "-") process.stdout.write(format(report));
-  else if (file !== undefined) await writeWhole(file, format(report));
+  else if (file !== undefined) await writeAtomically(file, format(report));
 }
 
 async function run([command, ...args]: readonly string[]): Promise<number> {

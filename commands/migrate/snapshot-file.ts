@@ -9,7 +9,7 @@ const HASH_BYTES = 32;
 /** The database is written in pages, so the remainder is the hash. Source: etcdutl, snapshot/v3_snapshot.go. */
 const PAGE_BYTES = 512;
 
-export async function lookAtSnapshot(file: string): Promise<SnapshotFacts> {
+export async function readSnapshotFile(file: string): Promise<SnapshotFacts> {
   const { size, mtime } = await stat(file);
   return {
     path: file,

@@ -3,7 +3,7 @@ import { z } from "zod";
 import { cordon as cordonNode, uncordon as uncordonNode } from "../../cluster/actions.ts";
 import { printTable } from "../../cluster/tables.ts";
 import { defineCommand, type Context } from "../runtime/context.ts";
-import { patiently } from "../../cluster/patience.ts";
+import { withRetries } from "../../cluster/retry.ts";
 
 const Spec = z.strictObject({
   nodes: z.array(z.string()).min(1),
@@ -22,7 +22,7 @@ export const cordon = defineCommand({
     const by = `${context.document.stack}@${context.document.stage}`;
     const lines: string[] = [];
     for (const node of spec.nodes) {
-      const changed = await patiently(context, () => cordonNode(context.api, node, by));
+      const changed = await withRetries(context, () => cordonNode(context.api, node, by));
       lines.push(`node/${node} ${changed ? "cordoned" : "already cordoned"}`);
       context.progress(lines.at(-1) ?? "");
     }
@@ -42,7 +42,7 @@ export const uncordon = defineCommand({
   run: async (context, spec) => {
     const lines: string[] = [];
     for (const node of spec.nodes) {
-      const changed = await patiently(context, () => uncordonNode(context.api, node));
+      const changed = await withRetries(context, () => uncordonNode(context.api, node));
       lines.push(`node/${node} ${changed ? "uncordoned" : "already uncordoned"}`);
       context.progress(lines.at(-1) ?? "");
     }
@@ -53,5 +53,5 @@ export const uncordon = defineCommand({
 });
 
 async function nodeTable(context: Context): Promise<string[]> {
-  return await patiently(context, () => printTable(context.api, "/api/v1/nodes", false));
+  return await withRetries(context, () => printTable(context.api, "/api/v1/nodes", false));
 }

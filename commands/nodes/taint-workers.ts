@@ -6,7 +6,7 @@
 import type { V1Node } from "@kubernetes/client-node";
 import { z } from "zod";
 import type { AwsFacts } from "../../analysis/aws.ts";
-import { placeText } from "../../analysis/conditions/vpc/selection.ts";
+import { selectionText } from "../../analysis/conditions/vpc/selection.ts";
 import { defineRule, describe, type Finding } from "../../analysis/finding.ts";
 import type { Inventory, NodeFacts } from "../../analysis/inventory.ts";
 import {
@@ -20,12 +20,12 @@ import type { Worker } from "../../analysis/vpc/select.ts";
 import { AwsAccess } from "../../cluster/aws/access.ts";
 import type { AwsSide } from "../../cluster/aws/side.ts";
 import { nodeFacts, readInventory } from "../../cluster/inventory.ts";
-import { sideBySide } from "../../cluster/side-by-side.ts";
+import { mapConcurrently } from "../../cluster/concurrency.ts";
 import { setTaint, type TaintResult } from "../../cluster/taints.ts";
 import { selectWorkers, withAws } from "../runtime/aws.ts";
 import { defineCommand, Refusal, type Context, type Outcome } from "../runtime/context.ts";
 import { pause, throwIfStopped } from "../../cluster/interrupt.ts";
-import { patiently } from "../../cluster/patience.ts";
+import { withRetries } from "../../cluster/retry.ts";
 
 const WORKERS_NONE = defineRule({
   code: "WORKERS-NONE",
@@ -84,8 +84,8 @@ export async function taint(
   { pollMs, joinMs }: TaintTiming = TIMING,
 ): Promise<Outcome> {
   const until = context.now().getTime() + joinMs;
-  const facts = await patiently(context, () => aws.facts(), pollMs);
-  const inventory = await patiently(context, () => readInventory(context.api), pollMs);
+  const facts = await withRetries(context, () => aws.facts(), pollMs);
+  const inventory = await withRetries(context, () => readInventory(context.api), pollMs);
   let found = workersAmong(inventory, facts, spec);
   assertHasWorkers(found.workers, spec);
   assertNoConflict(found.workers, spec);
@@ -103,7 +103,7 @@ export async function taint(
       lastLine = line;
       await pause(pollMs, context.signal);
     }
-    found = await patiently(
+    found = await withRetries(
       context,
       async () => {
         const [nodes, instances] = await Promise.all([readNodes(context), aws.instances()]);
@@ -112,7 +112,7 @@ export async function taint(
       pollMs,
     );
   }
-  await patiently(context, () => tagGroups(context, spec, aws, facts, found.machines), pollMs);
+  await withRetries(context, () => tagGroups(context, spec, aws, facts, found.machines), pollMs);
   return outcomeOf(spec, seen, found.joining);
 }
 
@@ -164,7 +164,7 @@ function outcomeOf(spec: TaintSpec, seen: Results, joining: readonly string[]): 
   const [changed, already] = [of("changed"), of("already")];
   return {
     summary:
-      `${taintText(spec)} ${spec.present ? "on" : "off"} ${changed.length + already.length} workers in ${placeText(spec)}: ` +
+      `${taintText(spec)} ${spec.present ? "on" : "off"} ${changed.length + already.length} workers in ${selectionText(spec)}: ` +
       `${changed.length} changed, ${already.length} unchanged` +
       (spec.present && joining.length > 0
         ? `; skipped because they have not joined: ${joining.join(", ")}`
@@ -182,7 +182,7 @@ const namesOf = (nodes: readonly NodeFacts[]): string => nodes.map(({ name }) =>
 function assertHasWorkers(workers: readonly NodeFacts[], spec: TaintSpec): void {
   if (workers.length > 0 || !spec.present) return;
   throw new Refusal("there is nothing to taint", [
-    WORKERS_NONE(placeText(spec), `has no worker with the tag KubernetesCluster=${spec.aws.clusterTag}`),
+    WORKERS_NONE(selectionText(spec), `has no worker with the tag KubernetesCluster=${spec.aws.clusterTag}`),
   ]);
 }
 
@@ -211,10 +211,10 @@ async function setAll(
   pollMs: number,
 ): Promise<void> {
   const occupied: Finding[] = [];
-  await sideBySide(nodes, REQUESTS_AT_ONCE, async ({ name }) => {
+  await mapConcurrently(nodes, REQUESTS_AT_ONCE, async ({ name }) => {
     throwIfStopped(context.signal);
     const set = () => setTaint(context.api, name, spec.taint, spec.present);
-    const answer = await patiently(context, set, pollMs);
+    const answer = await withRetries(context, set, pollMs);
     seen.set(name, answer.result);
     if (answer.result === "changed")
       context.progress(`node/${name} ${spec.present ? "tainted" : "untainted"}`);

@@ -6,7 +6,7 @@ import type { PendingCreate } from "../../analysis/recovery/state.ts";
 import type { Candidate } from "../../analysis/recovery/verdict.ts";
 import type { StackConfig } from "../../config/stack.ts";
 import { pause } from "../../cluster/interrupt.ts";
-import { writeWhole } from "../runtime/files.ts";
+import { writeAtomically } from "../runtime/files.ts";
 import { accessOf, configOf } from "../cli/stack-config.ts";
 import { stopSignal } from "../runtime/stop.ts";
 import { runTool } from "../cli/tool.ts";
@@ -67,7 +67,7 @@ async function main(values: ReturnType<typeof parse>): Promise<number> {
     agreed: () => agreed(values.yes, signal),
     keep: async (name, text) => {
       const file = path.join(folder, name);
-      await writeWhole(file, text);
+      await writeAtomically(file, text);
       return file;
     },
     say,
@@ -87,7 +87,7 @@ async function find(
 ): Promise<ReadonlyMap<string, readonly Candidate[] | string>> {
   if (config.plan !== "vpc")
     return new Map(creates.map(({ urn }) => [urn, "this plan creates nothing in AWS"]));
-  const { findMade } = await import("../../cluster/aws/find/index.ts");
+  const { findCandidates: findMade } = await import("../../cluster/aws/find/index.ts");
   return await findMade(accessOf(config), creates, signal);
 }
 

@@ -70,7 +70,7 @@ export async function recover(options: RecoverOptions): Promise<Outcome> {
   if (egressRules.length > 0) await options.revokeDefaultEgress(egressRules);
   const file = importFile(judged);
   if (file.resources.length > 0)
-    await engine.take(await options.keep("import.json", JSON.stringify(file, null, 2)));
+    await engine.importResources(await options.keep("import.json", JSON.stringify(file, null, 2)));
   const imported = await engine.exported();
   assertImported(readState(imported), judged);
   await engine.replace(await options.keep("after.json", withRecreated(imported, judged)));

@@ -4,10 +4,10 @@ import { NODE_PLACE_UNKNOWN, vpcFindings } from "../../analysis/conditions/vpc/s
 import { TARGET_GROUP_ABSENT } from "../../analysis/conditions/vpc/traffic.ts";
 import type { Inventory } from "../../analysis/inventory.ts";
 import {
-  placesKnown,
+  providerIdsKnown,
   vpcsNamed,
   workersOf,
-  type WorkerQuestion,
+  type WorkerSelector,
   type Workers,
 } from "../../analysis/vpc/select.ts";
 import type { AwsAccess } from "../../cluster/aws/access.ts";
@@ -30,9 +30,9 @@ export async function withAws<T>(
 }
 
 /** Throws Refusal if the selection is ambiguous, because no VPC or several VPCs have that name. */
-export function selectWorkers(inventory: Inventory, facts: AwsFacts, question: WorkerQuestion): Workers {
+export function selectWorkers(inventory: Inventory, facts: AwsFacts, question: WorkerSelector): Workers {
   const findings = vpcFindings(vpcsNamed(facts, question.vpc).length, question.vpc);
-  if (!placesKnown(inventory))
+  if (!providerIdsKnown(inventory))
     findings.push(
       NODE_PLACE_UNKNOWN("nodes", "were read without their provider IDs", {
         severity: "refuse",

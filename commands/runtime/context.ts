@@ -45,8 +45,8 @@ export interface CommandDefinition<Spec extends z.ZodType = z.ZodType> {
   readonly drains?: "nodes" | "workers" | "member";
   readonly spec: Spec;
   /** The command removes nodes itself, so it reports a reviewed node that is gone instead of refusing. */
-  readonly endsNodes?: boolean;
-  /** How long to wait at the start for an unavailable API server. Defaults to the limit of `patiently`. */
+  readonly removesNodes?: boolean;
+  /** How long to wait at the start for an unavailable API server. Defaults to the limit of `withRetries`. */
   readonly patienceSeconds?: (spec: z.output<Spec>) => number;
   readonly run: (context: Context, spec: z.output<Spec>) => Promise<Outcome>;
 }

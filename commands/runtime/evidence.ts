@@ -3,7 +3,7 @@ import { readdir, readFile } from "node:fs/promises";
 import path from "node:path";
 import type { CommandDocument, CommandResult } from "../../analysis/documents/command.ts";
 import type { Finding } from "../../analysis/finding.ts";
-import { sha256, writeWhole } from "./files.ts";
+import { sha256, writeAtomically } from "./files.ts";
 
 export interface EvidenceBody {
   /** Artefacts that this run wrote: name and SHA-256. */
@@ -64,6 +64,6 @@ export async function writeEvidence(
     null,
     2,
   )}\n`;
-  await writeWhole(file, text);
+  await writeAtomically(file, text);
   return { file, sha256: sha256(text), finishedAt };
 }

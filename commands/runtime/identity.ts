@@ -4,7 +4,7 @@ import { BOUND_CLUSTER, BOUND_NODE } from "../../analysis/documents/bound.ts";
 import type { CommandDocument } from "../../analysis/documents/command.ts";
 import { defineRule, type Finding } from "../../analysis/finding.ts";
 import type { Api } from "../../cluster/api.ts";
-import { sideBySide } from "../../cluster/side-by-side.ts";
+import { mapConcurrently } from "../../cluster/concurrency.ts";
 
 const BOUND_INSTANCE = defineRule({
   code: "BOUND-INSTANCE",
@@ -40,7 +40,7 @@ export async function identityFindings(
       );
     }
   }
-  const nodes = await sideBySide(Object.entries(bound.nodes), REQUESTS_AT_ONCE, async ([name, uid]) => ({
+  const nodes = await mapConcurrently(Object.entries(bound.nodes), REQUESTS_AT_ONCE, async ([name, uid]) => ({
     name,
     uid,
     live: await api.find<V1Node>(`/api/v1/nodes/${name}`),

@@ -6,7 +6,7 @@ import { appendFile, mkdir, readFile } from "node:fs/promises";
 import path from "node:path";
 import { parseJson } from "../../analysis/support/json.ts";
 
-export interface Entry {
+export interface EvictionEntry {
   readonly at: string;
   readonly event: "asked" | "accepted" | "blocked" | "gone";
   readonly node: string;

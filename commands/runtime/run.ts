@@ -5,11 +5,11 @@ import { INPUT_VARIABLE, type CommandDocument } from "../../analysis/documents/c
 import { defineRule, describe } from "../../analysis/finding.ts";
 import type { Api } from "../../cluster/api.ts";
 import { pause, throwIfStopped } from "../../cluster/interrupt.ts";
-import { acquireLease, type Held } from "../../cluster/lease.ts";
-import { patiently } from "../../cluster/patience.ts";
+import { acquireLease, type HeldLease } from "../../cluster/lease.ts";
+import { withRetries } from "../../cluster/retry.ts";
 import { parseStrict } from "../../config/problems.ts";
 import { Refusal, type CommandDefinition, type Context, type Outcome } from "./context.ts";
-import { sha256, writeWhole } from "./files.ts";
+import { sha256, writeAtomically } from "./files.ts";
 import { identityFindings } from "./identity.ts";
 
 const STAGE_HISTORY = defineRule({
@@ -49,7 +49,7 @@ export async function run(
     progress,
     now: () => new Date(),
     artefact: async (name, text) => {
-      await writeWhole(path.join(document.out, name), text);
+      await writeAtomically(path.join(document.out, name), text);
       artefacts[name] = sha256(text);
       return path.join(document.out, name);
     },
@@ -59,9 +59,9 @@ export async function run(
       return file;
     },
   };
-  let lease: Held | undefined;
+  let lease: HeldLease | undefined;
   const retried = <T>(work: () => Promise<T>): Promise<T> =>
-    patiently(context, work, 1_000, definition.patienceSeconds?.(spec.value));
+    withRetries(context, work, 1_000, definition.patienceSeconds?.(spec.value));
   try {
     // This comes before the lock, so that not even a Lease is written to a cluster that was not reviewed.
     await retried(() => requireIdentity(api, document, definition));
@@ -93,9 +93,9 @@ export async function run(
 async function requireIdentity(
   api: Api,
   document: CommandDocument,
-  { endsNodes = false }: CommandDefinition,
+  { removesNodes = false }: CommandDefinition,
 ): Promise<void> {
-  const findings = await identityFindings(api, document.bound, endsNodes);
+  const findings = await identityFindings(api, document.bound, removesNodes);
   if (findings.length === 0) return;
   throw new Refusal("the cluster or its nodes differ from those that were reviewed", findings);
 }

@@ -2,7 +2,7 @@
 import type { SteadySpec } from "../../analysis/documents/steady.ts";
 import type { Finding } from "../../analysis/finding.ts";
 import { pause } from "../../cluster/interrupt.ts";
-import { awayFor } from "../../cluster/patience.ts";
+import { transientFinding } from "../../cluster/retry.ts";
 import { Refusal, type Context } from "./context.ts";
 
 export interface SteadyResult {
@@ -50,7 +50,7 @@ async function findingsOrOutage(look: () => Promise<readonly Finding[]>): Promis
   try {
     return await look();
   } catch (error) {
-    const finding = awayFor(error);
+    const finding = transientFinding(error);
     if (finding === undefined) throw error;
     return [finding];
   }

@@ -16,7 +16,7 @@ import { AwsError } from "../../cluster/aws/error.ts";
 import type { AwsSide } from "../../cluster/aws/side.ts";
 import { pause } from "../../cluster/interrupt.ts";
 import { nodeFacts, podFacts } from "../../cluster/inventory.ts";
-import { patiently } from "../../cluster/patience.ts";
+import { withRetries } from "../../cluster/retry.ts";
 import { inServiceOf, targetGroupNamed, withAws } from "../runtime/aws.ts";
 import { defineCommand, Refusal, type Context, type Outcome } from "../runtime/context.ts";
 
@@ -80,14 +80,14 @@ export async function narrow(
   aws: AwsSide,
   pollMs = POLL_MS,
 ): Promise<Outcome> {
-  const facts = await patiently(context, () => aws.facts(), pollMs);
+  const facts = await withRetries(context, () => aws.facts(), pollMs);
   const group = targetGroupNamed(facts, spec.targetGroup);
   const deadline = context.now().getTime() + spec.timeoutSeconds * 1_000;
   const deregistered = new Map<string, string>();
   let reported = "";
   for (;;) {
     const look = async (): Promise<Classified> => classify(context, spec, await aws.targets(group.arn));
-    const classified = await patiently(context, look, pollMs);
+    const classified = await withRetries(context, look, pollMs);
     const { keep, healthy, leave, draining } = classified;
     const seen = {
       targetGroup: spec.targetGroup,
@@ -106,7 +106,7 @@ export async function narrow(
     }
     // The policy is still `Cluster`, so the deregistered nodes can serve, and now they are needed.
     if (healthy.length === 0) {
-      const back = await patiently(
+      const back = await withRetries(
         context,
         () => registerMissing(aws, group.arn, [...keep, ...leave]),
         pollMs,
@@ -121,7 +121,7 @@ export async function narrow(
     }
     // The latest poll showed that the remaining targets can serve alone.
     if (leave.length > 0 && healthy.length > 0) {
-      await patiently(context, () => aws.deregister(group.arn, leave), pollMs);
+      await withRetries(context, () => aws.deregister(group.arn, leave), pollMs);
       for (const { id } of leave) deregistered.set(id, context.now().toISOString());
       context.progress(`deregistered: ${leave.map(({ id }) => id).join(", ")}`);
     }
@@ -139,14 +139,14 @@ export async function widen(
   aws: AwsSide,
   pollMs = POLL_MS,
 ): Promise<Outcome> {
-  const facts = await patiently(context, () => aws.facts(), pollMs);
+  const facts = await withRetries(context, () => aws.facts(), pollMs);
   const { arn } = targetGroupNamed(facts, spec.targetGroup);
   const deadline = context.now().getTime() + spec.timeoutSeconds * 1_000;
   const registered = new Set<string>();
   for (;;) {
-    const targets = await patiently(context, () => aws.targets(arn), pollMs);
+    const targets = await withRetries(context, () => aws.targets(arn), pollMs);
     const current = targets.filter(isRegistered);
-    const missing = await patiently(context, () => registerMissing(aws, arn, current), pollMs);
+    const missing = await withRetries(context, () => registerMissing(aws, arn, current), pollMs);
     const seen = { targetGroup: spec.targetGroup, registered: [...registered], targets: current };
     if (missing.length === 0) {
       return {

@@ -5,7 +5,7 @@
  */
 import { checksumList } from "../../analysis/server/manifest.ts";
 import { errorText } from "../../analysis/support/text.ts";
-import { patiently } from "../../cluster/patience.ts";
+import { withRetries } from "../../cluster/retry.ts";
 import { defineCommand, type Context } from "../runtime/context.ts";
 import { Application } from "./application.ts";
 import { Claim } from "./claim.ts";
@@ -118,7 +118,7 @@ async function rollBack(
   };
   try {
     // The original failure may have been a brief API outage.
-    await patiently(context, back, PAUSE_MS);
+    await withRetries(context, back, PAUSE_MS);
   } catch (error) {
     context.progress(`${application.name} could not be restarted: ${errorText(error)}`);
   }

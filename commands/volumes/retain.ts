@@ -1,6 +1,6 @@
 /** Sets volumes to `Retain` before their claims are deleted. Any other reclaim policy would delete the data (S5). */
 import { z } from "zod";
-import { concerned } from "../../analysis/server/volumes.ts";
+import { volumesToRetain } from "../../analysis/server/volumes.ts";
 import type { Api } from "../../cluster/api.ts";
 import { readInventory } from "../../cluster/inventory.ts";
 import { defineCommand } from "../runtime/context.ts";
@@ -28,7 +28,7 @@ export const retainVolumes = defineCommand({
   effect: "changes",
   spec: Spec,
   run: async (context, spec) => {
-    const volumes = concerned(await readInventory(context.api), spec.claims, spec.nodes);
+    const volumes = volumesToRetain(await readInventory(context.api), spec.claims, spec.nodes);
     const changed = volumes.filter(({ reclaimPolicy }) => reclaimPolicy !== "Retain");
     for (const { name, reclaimPolicy } of changed) {
       await patchVolume(context.api, name, {

@@ -2,7 +2,7 @@
 import type { V1Node } from "@kubernetes/client-node";
 import { z } from "zod";
 import { defineRule } from "../../analysis/finding.ts";
-import { holdersOf } from "../../analysis/server/volumes.ts";
+import { nodesHolding } from "../../analysis/server/volumes.ts";
 import { readInventory } from "../../cluster/inventory.ts";
 import { defineCommand, Refusal } from "../runtime/context.ts";
 
@@ -31,7 +31,9 @@ export const pin = defineCommand({
   spec: Spec,
   run: async (context, { key, value, on: named, off, holders }) => {
     const found =
-      holders === undefined ? [] : holdersOf(await readInventory(context.api), holders.claims, holders.nodes);
+      holders === undefined
+        ? []
+        : nodesHolding(await readInventory(context.api), holders.claims, holders.nodes);
     const on = [...new Set([...named, ...found])];
     const changed: string[] = [];
     // Add before removing, so that a pod that restarts meanwhile always has a node.

@@ -3,7 +3,7 @@
  * it.
  */
 import { z } from "zod";
-import { judge, type Demand } from "../../analysis/conditions/index.ts";
+import { judge, type ConditionCall } from "../../analysis/conditions/index.ts";
 import { SteadySpec } from "../../analysis/documents/steady.ts";
 import { defineRule, type Finding } from "../../analysis/finding.ts";
 import type { PodFacts } from "../../analysis/inventory.ts";
@@ -120,7 +120,7 @@ export const restartPinned = defineCommand({
     );
     const left = await restartOwners(context, pinned, new Owners(inventory.workloads), new Date(since));
     if (left.length > 0) throw new Refusal("some pods cannot be restarted", orphanFindings(left));
-    const requirement: Demand = { condition: "pinned-moved", with: { key, value, nodes } };
+    const requirement: ConditionCall = { condition: "pinned-moved", with: { key, value, nodes } };
     await waitOrRefuse(context, steady, "some pods did not move", async () =>
       judge({ inventory: await readInventory(context.api) }, requirement),
     );

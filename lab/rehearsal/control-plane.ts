@@ -28,7 +28,6 @@ export interface MoveRehearsal {
   readonly etcdMachines: boolean;
 }
 
-
 const NAME = "lab-control-plane";
 const MEMBERS = ["a", "b", "c"] as const;
 const IMAGE = "ami-0123456789abcdef0";

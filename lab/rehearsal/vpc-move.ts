@@ -4,7 +4,12 @@ import { compareKeys, readKeys } from "../control-plane/keys.ts";
 import { quorumLost } from "../report/control-plane.ts";
 import type { ControlPlaneData } from "../report/data.ts";
 import type { Bench } from "./bench.ts";
-import { growControlPlane, WatchedControlPlane, type GrownControlPlane, type MoveRehearsal } from "./control-plane.ts";
+import {
+  growControlPlane,
+  WatchedControlPlane,
+  type GrownControlPlane,
+  type MoveRehearsal,
+} from "./control-plane.ts";
 import { leftovers } from "./leftovers.ts";
 import type { Report } from "./report.ts";
 import { refused } from "./verdicts.ts";

@@ -6,7 +6,7 @@ import * as ec2 from "@aws-sdk/client-ec2";
 import { PutRolePolicyCommand } from "@aws-sdk/client-iam";
 import { renderUserData } from "../../analysis/vpc/user-data.ts";
 import type { VpcConfig } from "../../config/vpc.ts";
-import { settle } from "../../plans/vpc/settings.ts";
+import { resolveSettings } from "../../plans/vpc/settings.ts";
 import type { MotoClients } from "../cloud/endpoint/clients.ts";
 import { makeBalancer, makeGroup, makeProfile, tagsOf } from "../cloud/existing.ts";
 
@@ -34,7 +34,7 @@ export async function makeOldPlace(aws: MotoClients, config: VpcConfig): Promise
   }
   const site = { ...workers, ...network, clusterTag, securityGroupId };
   const targetGroupArn = await makeBalancer(aws, site, { ...ingress, ...dns }, ingress.nodePort);
-  const { groups } = settle(config).fleets.old;
+  const { groups } = resolveSettings(config).fleets.old;
   for (const { name: pool, labels, taints, size, instanceTypes, ingress: serves } of config.pools) {
     for (const { name: group, zone } of groups.filter((one) => one.pool === pool)) {
       await makeGroup(

@@ -6,7 +6,7 @@ import { expandHome } from "../../cluster/connect.ts";
 import type { ServerStackConfig } from "../../config/stack.ts";
 import type { PlanDefinition } from "../plan.ts";
 import { resolveStage, type Stage } from "../stage.ts";
-import { Demands } from "./demands.ts";
+import { Requirements } from "./requirements.ts";
 import { ORDER } from "./order.ts";
 import { declareRecords } from "./records.ts";
 import { runIn } from "./run.ts";
@@ -24,7 +24,7 @@ export function serverPlan({ server: config }: ServerStackConfig): PlanDefinitio
   return {
     firstStage: ORDER[0].name,
     findings: [...serverConfigFindings(config), ...fileFindings(settings)],
-    makesOnce: false,
+    needsStackState: false,
     make: () => ({
       ok: true,
       plan: {
@@ -39,7 +39,7 @@ export function serverPlan({ server: config }: ServerStackConfig): PlanDefinitio
 }
 
 export function serverStages(settings: Settings): readonly Stage[] {
-  const context = { config: settings.config, settings, need: new Demands(settings) };
+  const context = { config: settings.config, settings, need: new Requirements(settings) };
   return ORDER.map((stage) => resolveStage(stage, context, (frame) => runIn(frame, settings)));
 }
 

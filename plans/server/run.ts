@@ -1,5 +1,5 @@
 /** The `run` that stages of the plan `server` declare their commands with. A spec that only one stage needs is in that stage. */
-import type { IssuerPlace } from "../../analysis/server/issuers.ts";
+import type { IssuerPosition } from "../../analysis/server/issuers.ts";
 import type { MachineRef } from "../../cluster/talos/machines.ts";
 import type { CommandOptions, StageFrame } from "../frame.ts";
 import type { Settings } from "./settings.ts";
@@ -11,7 +11,7 @@ export function runIn(frame: StageFrame, settings: Settings) {
   const { since } = frame;
 
   /** @param position  the position of the new name in the list of token issuers; the first issuer signs */
-  const endpointSpec = (endpoint: string, position: IssuerPlace) => ({
+  const endpointSpec = (endpoint: string, position: IssuerPosition) => ({
     talos,
     controlPlanes: [controlPlane.address],
     workers: settings.workers.map(({ address }) => address),

@@ -3,7 +3,7 @@ import type { z } from "zod";
 import type { SteadySpec } from "../../analysis/documents/steady.ts";
 import { RENEWAL_WAIT_SECONDS } from "../../analysis/server/token-life.ts";
 import type { EtcdAccess } from "../../cluster/etcd/tool.ts";
-import type { ApiPlace, MachineRef } from "../../cluster/talos/machines.ts";
+import type { ApiEndpoint, MachineRef } from "../../cluster/talos/machines.ts";
 import type { TalosAccess } from "../../cluster/talos/talosctl.ts";
 import { milliValue, wholeValue } from "../../cluster/quantity.ts";
 import { RELEASE_ISSUER, releaseIdentity, type ServerConfig } from "../../config/server.ts";
@@ -90,7 +90,7 @@ export class Settings {
     return Math.max(RENEWAL_WAIT_SECONDS, this.config.verify.timeoutSeconds);
   }
 
-  get api(): ApiPlace {
+  get api(): ApiEndpoint {
     const { name, port } = this.config.endpoint;
     return { name, port };
   }

@@ -9,19 +9,19 @@ import { resolveStage, type Stage } from "../stage.ts";
 import { FIRST_STAGE, orderFor } from "./order.ts";
 import { requirementsOf } from "./requirements.ts";
 import { runIn } from "./run.ts";
-import { etcdAccess, settle, type Settings } from "./settings.ts";
+import { etcdAccess, resolveSettings, type Settings } from "./settings.ts";
 
 export function upgradePlan({ upgrade: config }: UpgradeStackConfig): PlanDefinition {
   return {
     firstStage: FIRST_STAGE,
     findings: etcdFileFindings(config.etcd, "upgrade"),
-    makesOnce: false,
+    needsStackState: false,
     make: (facts) => planFor(config, facts),
   };
 }
 
 function planFor(config: UpgradeConfig, facts: CarriedFacts): PlanResult {
-  const resolved = settle(config, facts);
+  const resolved = resolveSettings(config, facts);
   const template = answerTemplate(config.skewTemplate, facts.serverVersion);
   const problems = [...(resolved.ok ? [] : resolved.problems), ...(template.ok ? [] : template.findings)];
   if (!resolved.ok || problems.length > 0) return { ok: false, problems };

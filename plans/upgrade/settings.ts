@@ -1,6 +1,11 @@
 /** Resolves the config of plan `upgrade` against one cluster's nodes. Pure. */
 import { defineRule, type Finding } from "../../analysis/finding.ts";
-import { checkRollout, planRollout, RolloutError, type Rollout } from "../../analysis/artefacts/rollout.ts";
+import {
+  rolloutFindings,
+  planRollout,
+  RolloutError,
+  type Rollout,
+} from "../../analysis/artefacts/rollout.ts";
 import type { UpgradeConfig } from "../../config/upgrade.ts";
 import type { CarriedFacts } from "../facts.ts";
 
@@ -35,7 +40,7 @@ export interface Settings {
 }
 
 /** Returns the settings, or every problem that the config has with these nodes. */
-export function settle(
+export function resolveSettings(
   config: UpgradeConfig,
   facts: CarriedFacts,
 ):
@@ -57,7 +62,7 @@ export function settle(
   const rollout = tryRollout(config, facts, problems);
   if (rollout === null) return { ok: false, problems };
   problems.push(
-    ...checkRollout(rollout, names).map((finding) => ({
+    ...rolloutFindings(rollout, names).map((finding) => ({
       ...finding,
       subject: `cluster-migration:upgrade.rollout: ${finding.subject}`,
     })),
@@ -68,7 +73,7 @@ export function settle(
 }
 
 /** Finds config problems without a cluster, by assuming that it has exactly the nodes that the config names. */
-export function ownProblems(config: UpgradeConfig): readonly Finding[] {
+export function configOnlyFindings(config: UpgradeConfig): readonly Finding[] {
   const { canary, batches } = config.rollout;
   const named = [config.drill.node, ...(config.controlPlane ?? []), canary ?? [], batches ?? []].flat(2);
   const nodes = [...new Set(named)].map((name) => ({
@@ -79,7 +84,7 @@ export function ownProblems(config: UpgradeConfig): readonly Finding[] {
   }));
   // Batch sizes cannot be validated without the real number of nodes.
   const rollout = batches === undefined ? {} : config.rollout;
-  const resolved = settle({ ...config, rollout }, { clusterUid: "", serverVersion: "", nodes });
+  const resolved = resolveSettings({ ...config, rollout }, { clusterUid: "", serverVersion: "", nodes });
   return resolved.ok ? [] : resolved.problems;
 }
 

@@ -1,7 +1,7 @@
 /** Finds existing AWS resources whose names or settings would get in a stage's way. */
 import {
   protectionFindings,
-  successorFindings,
+  newBalancerFindings,
   type BalancerConfig,
   type ExistingBalancer,
 } from "../../analysis/adoption/balancer.ts";
@@ -13,10 +13,10 @@ import { namedBalancer, namedGroups } from "./names.ts";
 import type { Settings } from "./settings.ts";
 import {
   nameTakenFindings,
-  strangerFindings,
+  unadoptedWorkerFindings,
   unadoptedControlPlaneFindings,
   type Find,
-} from "./strangers.ts";
+} from "./name-conflicts.ts";
 
 export interface Lookups {
   /** Returns the stack's short name. */
@@ -49,7 +49,7 @@ export class Conflicts {
   }
 
   unadoptedWorkers(known: Known): Promise<Finding[]> {
-    return strangerFindings(this.#settings, known, this.#lookups.stack(), this.#lookups.find);
+    return unadoptedWorkerFindings(this.#settings, known, this.#lookups.stack(), this.#lookups.find);
   }
 
   async unadoptedControlPlane(known: Known): Promise<Finding[]> {
@@ -98,7 +98,7 @@ function balancerFindings(
 ): Finding[] {
   if (old === null) return [];
   return [
-    ...successorFindings(old, config, `${CONFIG_ROOT}.${path}`),
+    ...newBalancerFindings(old, config, `${CONFIG_ROOT}.${path}`),
     ...protectionFindings(old, deletedAt, ifProtected),
   ];
 }

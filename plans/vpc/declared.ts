@@ -11,17 +11,17 @@ import { OUTPUTS, referenceTo, type DeclaredResource } from "../../analysis/adop
 import { VpcConfig } from "../../config/vpc.ts";
 import { adoptedNames } from "./control-plane/names.ts";
 import { moveSettingsOf } from "./control-plane/settings.ts";
-import { settle, type Settings } from "./settings.ts";
+import { resolveSettings, type Settings } from "./settings.ts";
 import { baseline } from "./stages/baseline.ts";
 import { controlPlane } from "./stages/control-plane.ts";
-import { declareStanding } from "./standing.ts";
+import { declareResources } from "./resources.ts";
 
 /**
  * Returns all resources of stage `baseline`, plus the ones that `control-plane` adopts if the plan has that stage. Ignores
  * `vpc.adopt`.
  */
 export async function declaredForAdoption(config: VpcConfig): Promise<DeclaredResource[]> {
-  const settings = settle({ ...config, adopt: {} });
+  const settings = resolveSettings({ ...config, adopt: {} });
   const moving = moveSettingsOf(settings);
   const workers = await declaredAt(settings, baseline.name);
   const later = new Set((moving === null ? [] : adoptedNames(moving)).map(({ urn }) => urn));
@@ -48,11 +48,11 @@ async function declaredAt(settings: Settings, name: string): Promise<readonly De
     },
     "cluster-migration",
   );
-  declareStanding(settings, null, {
+  declareResources(settings, null, {
     // Only the stage's name is used.
     stage: { name, does: "", gate: [], check: [], undo: { possible: true, how: "" }, sideEffects: [] },
     provider: new kubernetes.Provider("cluster"),
-    begun: [],
+    afterRecord: [],
     after: [],
     world: { inventory: NO_INVENTORY },
     returning: false,

@@ -1,6 +1,6 @@
 /** Declares the workers at a stage: each fleet's shared resources, its pools and the rules between security groups. */
 import * as pulumi from "@pulumi/pulumi";
-import { placeOf, type Fleet, type PlaceName } from "../../analysis/vpc/groups.ts";
+import { sideOfFleet, type Fleet, type VpcSide } from "../../analysis/vpc/groups.ts";
 import { renderUserData } from "../../analysis/vpc/user-data.ts";
 import { GroupAdmission, type AdmittedGroup } from "../../components/group-admission.ts";
 import type { Network } from "../../components/network.ts";
@@ -9,7 +9,7 @@ import { SHARED_WORKERS_TYPE, SharedWorkers } from "../../components/shared-work
 import { WorkerPool } from "../../components/worker-pool.ts";
 import type { PoolConfig } from "../../config/vpc.ts";
 import type { Adoption } from "./adoption.ts";
-import { QUIET } from "./processes.ts";
+import { SUSPENDED_FOR_DRAIN } from "./processes.ts";
 import type { FleetNames, Settings } from "./settings.ts";
 import type { Shape } from "./shape.ts";
 
@@ -18,7 +18,7 @@ export interface FleetsArgs {
   readonly shape: Shape;
   /** The user data template; null for the default. */
   readonly userData: string | null;
-  readonly networks: Readonly<Partial<Record<PlaceName, Network>>>;
+  readonly networks: Readonly<Partial<Record<VpcSide, Network>>>;
   readonly peering: Peering | null;
   readonly adoption: Adoption;
   readonly options: pulumi.ComponentResourceOptions;
@@ -55,9 +55,9 @@ export class Fleets {
   }
 
   /** Security groups of the workers in a VPC. */
-  groupsIn(side: PlaceName): readonly AdmittedGroup[] {
+  groupsIn(side: VpcSide): readonly AdmittedGroup[] {
     return [...this.#shared.keys()]
-      .filter((fleet) => placeOf(fleet) === side)
+      .filter((fleet) => sideOfFleet(fleet) === side)
       .map((fleet) => this.#groupOf(fleet));
   }
 
@@ -66,7 +66,7 @@ export class Fleets {
     const { config, fleets } = settings;
     const { workers, ingress } = config;
     const { suffix, vpc } = fleets[fleet];
-    const side = placeOf(fleet);
+    const side = sideOfFleet(fleet);
     const network = this.#networkOf(fleet);
     const owns = shape.iamOwner === fleet;
     const former = shape.iamFrom === null || !owns ? null : sharedName(fleets[shape.iamFrom]);
@@ -115,7 +115,7 @@ export class Fleets {
   #allowEachOther(): void {
     const [oldFleet, newFleet] = this.#args.shape.shared;
     if (oldFleet === undefined || newFleet === undefined) return;
-    const acrossVpcs = placeOf(oldFleet) !== placeOf(newFleet);
+    const acrossVpcs = sideOfFleet(oldFleet) !== sideOfFleet(newFleet);
     this.#allowTraffic("workers-admission", [this.#groupOf(oldFleet), this.#groupOf(newFleet)], acrossVpcs);
   }
 
@@ -129,7 +129,7 @@ export class Fleets {
       securityGroupId: controlPlane.securityGroup,
       clients: { port: controlPlane.apiPort, cidrs: vpc.cidrs },
     };
-    const workers = shape.shared.filter((fleet) => placeOf(fleet) === "new");
+    const workers = shape.shared.filter((fleet) => sideOfFleet(fleet) === "new");
     this.#allowTraffic(
       "control-plane-admission",
       [group, ...workers.map((fleet) => this.#groupOf(fleet))],
@@ -196,7 +196,7 @@ export class Fleets {
           ? shape.targetOf[fleet].map((balancer) => this.shared(balancer).targetGroupArn)
           : [],
         deregistrationDelaySeconds: config.ingress.deregistrationDelaySeconds,
-        suspendedProcesses: quiet ? [...QUIET] : [],
+        suspendedProcesses: quiet ? [...SUSPENDED_FOR_DRAIN] : [],
         protect: shape.protects.pools.includes(fleet),
       },
       this.#optionsOf(fleet),
@@ -205,7 +205,7 @@ export class Fleets {
   }
 
   #networkOf(fleet: Fleet): Network {
-    const network = this.#args.networks[placeOf(fleet)];
+    const network = this.#args.networks[sideOfFleet(fleet)];
     if (network === undefined) throw new RangeError(`the fleet '${fleet}' has no network`);
     return network;
   }

@@ -1,6 +1,6 @@
 /** Predicts a drain for the preview: the order of nodes, blocking PodDisruptionBudgets, the duration and the added load. */
 import type { AwsFacts } from "../../analysis/aws.ts";
-import { forecastText, seconds } from "../../analysis/drain/forecast-text.ts";
+import { forecastText, durationText } from "../../analysis/drain/forecast-text.ts";
 import { forecastDrain } from "../../analysis/drain/forecast.ts";
 import { addedLoad, loadText } from "../../analysis/drain/load.ts";
 import { drainOrder } from "../../analysis/drain/order.ts";
@@ -59,5 +59,7 @@ function delayText({ targetGroups }: AwsFacts, workers: readonly Worker[]): stri
   const longest = Math.max(0, ...delays);
   return longest === 0
     ? []
-    : [`  then up to ${seconds(longest)} of deregistration delay before the last instance is terminated`];
+    : [
+        `  then up to ${durationText(longest)} of deregistration delay before the last instance is terminated`,
+      ];
 }

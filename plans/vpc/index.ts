@@ -15,13 +15,13 @@ import { Forecast } from "./forecast.ts";
 import { controlPlaneStages, FINISH_STAGES, WORKER_STAGES } from "./order.ts";
 import { Requirements } from "./requirements.ts";
 import { Selection } from "./selection.ts";
-import { awsAccess, etcdAccess, settle, type Settings } from "./settings.ts";
+import { awsAccess, etcdAccess, resolveSettings, type Settings } from "./settings.ts";
 import type { StageContext, WorkerStage } from "./stage.ts";
-import { declareStanding } from "./standing.ts";
+import { declareResources } from "./resources.ts";
 import { readUserData } from "./user-data.ts";
 
 export function vpcPlan({ vpc: config }: VpcStackConfig): PlanDefinition {
-  const settings = settle(config);
+  const settings = resolveSettings(config);
   const userData = readUserData(config);
   const moving = moveSettingsOf(settings);
   const members = moving === null ? undefined : readMemberTemplates(moving);
@@ -34,11 +34,11 @@ export function vpcPlan({ vpc: config }: VpcStackConfig): PlanDefinition {
       ...userData.findings,
       ...(members?.findings ?? []),
     ],
-    makesOnce: true,
+    needsStackState: true,
     make: () => ({
       ok: true,
       plan: {
-        stages: stagesOf(settings),
+        stages: vpcStages(settings),
         verify: config.verify,
         reads: {
           etcd: etcdAccess(settings),
@@ -46,14 +46,14 @@ export function vpcPlan({ vpc: config }: VpcStackConfig): PlanDefinition {
           dns: { names: [...names, ...(moving?.move.api.names ?? [])], resolvers },
         },
         backOneByOne: true,
-        declare: (declaration) => declareStanding(settings, userData.template, declaration, members),
+        declare: (declaration) => declareResources(settings, userData.template, declaration, members),
       },
     }),
   };
 }
 
 /** Returns the stages of one stack, in order. */
-export function stagesOf(settings: Settings, lookups: Lookups = liveLookups(settings)): readonly Stage[] {
+export function vpcStages(settings: Settings, lookups: Lookups = liveLookups(settings)): readonly Stage[] {
   const betweenVpcs = new Selection(settings, "old");
   const withinNewVpc = new Selection(settings, "migration");
   const contextFor = (select: Selection): StageContext => ({
@@ -85,7 +85,7 @@ export function stagesOf(settings: Settings, lookups: Lookups = liveLookups(sett
 const liveLookups = (settings: Settings): Lookups => ({
   stack: pulumi.getStack,
   find: async (resources) => {
-    const { findMade } = await import("../../cluster/aws/find/index.ts");
+    const { findCandidates: findMade } = await import("../../cluster/aws/find/index.ts");
     const { EXISTING_FINDERS } = await import("../../cluster/aws/find/existing.ts");
     return await findMade(awsAccess(settings), resources, new AbortController().signal, EXISTING_FINDERS);
   },

@@ -6,7 +6,7 @@ import type { Requirement } from "../../analysis/conditions/index.ts";
  * instance that fails meanwhile (Auto Scaling user guide, "Types of processes"). Suspending them does not stop the cluster
  * autoscaler: see analysis/vpc/autoscaler.ts.
  */
-export const QUIET = ["AZRebalance", "AlarmNotification", "ScheduledActions"] as const;
+export const SUSPENDED_FOR_DRAIN = ["AZRebalance", "AlarmNotification", "ScheduledActions"] as const;
 
 /** A member's new group needs these to start its machine and put it into service. */
 export const STARTING: readonly string[] = ["Launch", "AddToLoadBalancer"];

@@ -1,6 +1,6 @@
 /** The requirements of the gates and checks of plan `vpc`. A stage receives them as `need`. */
 import type { Requirement } from "../../analysis/conditions/index.ts";
-import type { Fleet, PlaceName } from "../../analysis/vpc/groups.ts";
+import type { Fleet, VpcSide } from "../../analysis/vpc/groups.ts";
 import {
   balancerIdle,
   healthyTargets,
@@ -8,7 +8,7 @@ import {
   recordsPointTo,
   toBalancer,
 } from "./balancer-requirements.ts";
-import { processesActive, QUIET } from "./processes.ts";
+import { processesActive, SUSPENDED_FOR_DRAIN } from "./processes.ts";
 import type { Selection } from "./selection.ts";
 import { groupNames, type Settings } from "./settings.ts";
 import { migrationTaint } from "./texts.ts";
@@ -31,7 +31,7 @@ export class Requirements {
     };
   }
 
-  vpcAvailable(side: PlaceName): Requirement {
+  vpcAvailable(side: VpcSide): Requirement {
     const vpc = this.#settings.config[side];
     return {
       condition: "vpc-available",
@@ -120,8 +120,8 @@ export class Requirements {
   groupsQuiet(fleet: Fleet): Requirement {
     return {
       condition: "groups-quiet",
-      with: { groups: groupNames(this.#settings.fleets[fleet]), processes: [...QUIET] },
-      says: `the Auto Scaling groups in ${this.#select.where(fleet)} do not scale automatically (${QUIET.join(", ")} suspended)`,
+      with: { groups: groupNames(this.#settings.fleets[fleet]), processes: [...SUSPENDED_FOR_DRAIN] },
+      says: `the Auto Scaling groups in ${this.#select.where(fleet)} do not scale automatically (${SUSPENDED_FOR_DRAIN.join(", ")} suspended)`,
     };
   }
 

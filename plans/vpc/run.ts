@@ -3,7 +3,7 @@ import type { Fleet } from "../../analysis/vpc/groups.ts";
 import { workersOf } from "../../analysis/vpc/select.ts";
 import type { ClusterCommand } from "../../components/cluster-command.ts";
 import type { CommandOptions, StageFrame } from "../frame.ts";
-import { QUIET } from "./processes.ts";
+import { SUSPENDED_FOR_DRAIN } from "./processes.ts";
 import type { Selection } from "./selection.ts";
 import { awsAccess, etcdAccess, groupNames, steadySpec, type Settings } from "./settings.ts";
 
@@ -150,7 +150,7 @@ export class WorkerRun {
       ...others,
       labels: this.#select.labels(from),
       groups: groupNames(fleets[from]),
-      quiet: [...QUIET],
+      quiet: [...SUSPENDED_FOR_DRAIN],
       since: this.#frame.since,
     };
   }

@@ -2,7 +2,7 @@
 import type { SteadySpec } from "../../analysis/documents/steady.ts";
 import {
   FLEETS,
-  placeOf,
+  sideOfFleet,
   plannedGroups,
   suffixOf,
   type Fleet,
@@ -11,12 +11,12 @@ import {
 import { suffixed } from "../../analysis/vpc/names.ts";
 import type { AwsAccess } from "../../cluster/aws/access.ts";
 import type { EtcdAccess } from "../../cluster/etcd/tool.ts";
-import type { PlaceConfig, VpcConfig } from "../../config/vpc.ts";
+import type { NetworkConfig, VpcConfig } from "../../config/vpc.ts";
 
 /** The names of one set of workers and of the resources that they share. */
 export interface FleetNames {
   readonly fleet: Fleet;
-  readonly vpc: PlaceConfig;
+  readonly vpc: NetworkConfig;
   /** Empty for the old fleet, which keeps its names, and for the final fleet. */
   readonly suffix: string;
   readonly securityGroup: string;
@@ -32,7 +32,7 @@ export interface Settings {
   readonly fleets: Readonly<Record<Fleet, FleetNames>>;
 }
 
-export function settle(config: VpcConfig): Settings {
+export function resolveSettings(config: VpcConfig): Settings {
   const fleets = Object.fromEntries(FLEETS.map((fleet) => [fleet, namesOf(config, fleet)]));
   return {
     config,
@@ -45,7 +45,7 @@ function namesOf(config: VpcConfig, fleet: Fleet): FleetNames {
   const suffix = suffixOf(fleet, config);
   return {
     fleet,
-    vpc: config[placeOf(fleet)],
+    vpc: config[sideOfFleet(fleet)],
     suffix,
     securityGroup: suffixed(config.workers.securityGroup, suffix),
     loadBalancer: suffixed(config.ingress.loadBalancer, suffix),

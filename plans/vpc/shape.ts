@@ -2,12 +2,12 @@
  * Which networks and worker resources exist at each stage of plan `vpc`, as a pure function. A step between two stages
  * changes only what differs between their shapes.
  */
-import { FLEETS, type Fleet, type PlaceName } from "../../analysis/vpc/groups.ts";
+import { FLEETS, type Fleet, type VpcSide } from "../../analysis/vpc/groups.ts";
 import type { StageOrder } from "./order.ts";
 
 export interface Shape {
   /** The VPCs, with their subnets and routes. If both exist, they are peered. */
-  readonly networks: readonly PlaceName[];
+  readonly networks: readonly VpcSide[];
   /** Fleets whose security group, load balancer and target group exist. */
   readonly shared: readonly Fleet[];
   /** The old control plane and the new workers allow each other's traffic, until the control plane has moved too. */
@@ -31,7 +31,7 @@ export interface Shape {
   readonly iamFrom: Fleet | null;
   /** The resources that the engine refuses to delete or replace. */
   readonly protects: {
-    readonly networks: readonly PlaceName[];
+    readonly networks: readonly VpcSide[];
     readonly balancers: readonly Fleet[];
     readonly pools: readonly Fleet[];
   };
@@ -97,7 +97,7 @@ export function shapeAt(stage: string, order: StageOrder, oldNetwork: "delete" |
   const from = (first: string | null): boolean => first !== null && order.reached(stage, first);
   const fleets = (is: (lifecycle: Lifecycle) => boolean): Fleet[] =>
     FLEETS.filter((fleet) => is(LIFECYCLES[fleet]));
-  const sides = (hasOld: boolean, hasNew: boolean): PlaceName[] => [
+  const sides = (hasOld: boolean, hasNew: boolean): VpcSide[] => [
     ...(hasOld ? (["old"] as const) : []),
     ...(hasNew ? (["new"] as const) : []),
   ];

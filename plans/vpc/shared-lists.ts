@@ -4,7 +4,7 @@
  * So an entry that is declared as recorded is neither added nor removed, whatever AWS has by now.
  */
 import type { Declaration } from "../plan.ts";
-import { QUIET } from "./processes.ts";
+import { SUSPENDED_FOR_DRAIN } from "./processes.ts";
 
 export const GROUP = "aws:autoscaling/group:Group";
 
@@ -27,7 +27,7 @@ export function suspendedProcesses(
   // No stage resumes a process of an adopted group. Without a record, the drain command suspends what it needs.
   if (recorded === undefined || (adopted && own.length === 0)) return undefined;
   const others = listOf<string>(recorded["suspendedProcesses"]).filter(
-    (one) => !QUIET.some((quiet) => quiet === one),
+    (one) => !SUSPENDED_FOR_DRAIN.some((quiet) => quiet === one),
   );
   return [...own, ...others];
 }

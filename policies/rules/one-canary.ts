@@ -1,6 +1,6 @@
 import type { Finding } from "../../analysis/finding.ts";
 import {
-  checkRollout,
+  rolloutFindings,
   compareNames,
   ROLLOUT_CANARY,
   type RolloutStage,
@@ -84,7 +84,7 @@ function planVerdicts(stack: StackView, commands: readonly DocumentedCommand[]):
           isObject(requirement.with["nodes"]) ? Object.keys(requirement.with["nodes"]) : [],
         );
       if (reviewed.length === 0) return [];
-      return checkRollout(command.document.spec["rollout"], reviewed).map((finding) =>
+      return rolloutFindings(command.document.spec["rollout"], reviewed).map((finding) =>
         violation(
           command.resource,
           `${commandLabel(command)}: the rollout's ${finding.subject} ${finding.message}`,
@@ -95,5 +95,5 @@ function planVerdicts(stack: StackView, commands: readonly DocumentedCommand[]):
 }
 
 function shapeFindings(stages: readonly RolloutStage[], nodes: readonly string[]): Finding[] {
-  return checkRollout({ stages, verify_between_stages: VERIFIED }, nodes);
+  return rolloutFindings({ stages, verify_between_stages: VERIFIED }, nodes);
 }

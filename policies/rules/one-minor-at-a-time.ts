@@ -1,7 +1,7 @@
 import { z } from "zod";
 import type { Finding } from "../../analysis/finding.ts";
 import { VERSION_UNREADABLE } from "../../analysis/versions/skew.ts";
-import { checkUpgradePath } from "../../analysis/versions/upgrade-path.ts";
+import { upgradePathFindings } from "../../analysis/versions/upgrade-path.ts";
 import { isPreRelease, readVersion } from "../../analysis/versions/versions.ts";
 import {
   commandsOf,
@@ -88,8 +88,8 @@ function pathVerdicts({ target, command }: Target, facts: Facts | null): Verdict
   const findings: readonly Finding[] =
     facts === null
       ? // Without the cluster's version, only the target's syntax can be checked.
-        checkUpgradePath({ current: target, target })
-      : checkUpgradePath({
+        upgradePathFindings({ current: target, target })
+      : upgradePathFindings({
           current: facts.serverVersion,
           target,
           kubelets: facts.nodes.map(({ name, kubeletVersion }) => ({ name, version: kubeletVersion })),

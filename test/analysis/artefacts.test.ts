@@ -1,12 +1,12 @@
 import { describe, expect, test } from "vitest";
 import {
-  checkAfterDrainFile,
-  checkCordonFile,
-  checkCordonNote,
-  checkDrainFile,
-  checkRolloutFile,
-  checkUncordonFile,
-  checkVersionsFile,
+  afterDrainFileFindings,
+  cordonFileFindings,
+  cordonNoteFindings,
+  drainFileFindings,
+  rolloutFileFindings,
+  uncordonFileFindings,
+  versionsFileFindings,
   readNodeTable,
 } from "../../analysis/artefacts/artefacts.ts";
 import type { Finding } from "../../analysis/finding.ts";
@@ -19,7 +19,7 @@ const messages = (findings: readonly Finding[]): string =>
 
 describe("versions.json (U1)", () => {
   const live = { server: "v1.34.4", nodes: Object.fromEntries(nodes.map((name) => [name, "v1.34.4"])) };
-  const check = (document: unknown): string => messages(checkVersionsFile(JSON.stringify(document), live));
+  const check = (document: unknown): string => messages(versionsFileFindings(JSON.stringify(document), live));
 
   test("what the cluster reports passes, in any order and with vendor marks", () => {
     expect(check(live)).toBe("");
@@ -27,8 +27,8 @@ describe("versions.json (U1)", () => {
       check({ nodes: Object.fromEntries(Object.entries(live.nodes).reverse()), server: live.server }),
     ).toBe("");
     const eks = { server: "v1.29.4-eks-036c24b", nodes: { a: "v1.29.1-eks-1" } };
-    expect(checkVersionsFile(JSON.stringify(eks), eks)).toEqual([]);
-    expect(checkVersionsFile(JSON.stringify(live), { nodes: live.nodes })).toEqual([]);
+    expect(versionsFileFindings(JSON.stringify(eks), eks)).toEqual([]);
+    expect(versionsFileFindings(JSON.stringify(live), { nodes: live.nodes })).toEqual([]);
   });
 
   test.each<[string, unknown, string]>([
@@ -58,8 +58,8 @@ describe("versions.json (U1)", () => {
   });
 
   test("what is not valid JSON is found", () => {
-    expect(messages(checkVersionsFile("{server: v1.34.4}", live))).toContain("is not valid JSON");
-    expect(messages(checkVersionsFile("", live))).toContain("is not valid JSON");
+    expect(messages(versionsFileFindings("{server: v1.34.4}", live))).toContain("is not valid JSON");
+    expect(messages(versionsFileFindings("", live))).toContain("is not valid JSON");
   });
 });
 
@@ -74,7 +74,7 @@ const table = (cordoned: readonly string[], names: readonly string[] = nodes): s
     .join("\n");
 
 describe("cordon.txt (U2)", () => {
-  const check = (text: string): string => messages(checkCordonFile(text, { node, nodes }));
+  const check = (text: string): string => messages(cordonFileFindings(text, { node, nodes }));
 
   test("the list with this node closed passes, with or without headings, a first line of kubectl cordon, or -o name", () => {
     expect(check(table([node]))).toBe("");
@@ -114,7 +114,7 @@ describe("cordon-note.txt (U2)", () => {
     "After a cordon, existing pods keep running; only new ones go elsewhere.\r\n\r\n",
     "kubectl cordon never evicts running pods",
   ])("%j passes", (text) => {
-    expect(checkCordonNote(text)).toEqual([]);
+    expect(cordonNoteFindings(text)).toEqual([]);
   });
 
   test.each([
@@ -125,7 +125,7 @@ describe("cordon-note.txt (U2)", () => {
     ["cordon closes the node", "running pods are left alone"],
     ["cordon evicts running pods", "running pods are left alone"],
   ])("%j is found", (text, message) => {
-    expect(messages(checkCordonNote(text))).toContain(message);
+    expect(messages(cordonNoteFindings(text))).toContain(message);
   });
 });
 
@@ -141,7 +141,7 @@ describe("drain.txt (U4)", () => {
     "",
   ].join("\n");
   const check = (text: string, evicted?: string[]): string =>
-    messages(checkDrainFile(text, evicted === undefined ? { node } : { node, evicted }));
+    messages(drainFileFindings(text, evicted === undefined ? { node } : { node, evicted }));
 
   test("kubectl's output passes, also with retries, and with only the lines of one kind", () => {
     expect(check(output)).toBe("");
@@ -178,8 +178,8 @@ describe("after-drain.txt (U4)", () => {
   const good = [line("web-1", "lab-node-0"), line("web-2", "lab-node-2"), line("web-3", "lab-node-0")];
   const check = (
     lines: readonly string[],
-    more: Partial<Parameters<typeof checkAfterDrainFile>[1]> = {},
-  ): string => messages(checkAfterDrainFile(lines.join("\n"), { node, nodes, replicas: 3, ...more }));
+    more: Partial<Parameters<typeof afterDrainFileFindings>[1]> = {},
+  ): string => messages(afterDrainFileFindings(lines.join("\n"), { node, nodes, replicas: 3, ...more }));
 
   test("pods elsewhere pass, with headings or without", () => {
     expect(check(good)).toBe("");
@@ -210,7 +210,7 @@ describe("after-drain.txt (U4)", () => {
 
 describe("uncordon.txt (U5)", () => {
   test.each(["node/lab-node-1 uncordoned\n", "node/lab-node-1 already uncordoned"])("%j passes", (text) => {
-    expect(checkUncordonFile(text, { node })).toEqual([]);
+    expect(uncordonFileFindings(text, { node })).toEqual([]);
   });
 
   test.each([
@@ -219,7 +219,7 @@ describe("uncordon.txt (U5)", () => {
     "node/lab-node-1 cordoned",
     "node/lab-node-1 uncordoned (dry run)",
   ])("%j is found", (text) => {
-    expect(checkUncordonFile(text, { node })).toHaveLength(1);
+    expect(uncordonFileFindings(text, { node })).toHaveLength(1);
   });
 });
 
@@ -227,11 +227,11 @@ describe("rollout.json (U8)", () => {
   const rollout = planRollout(nodes.map((name) => ({ name, controlPlane: false })));
 
   test("the planned rollout passes; a broken one is found, the file named", () => {
-    expect(checkRolloutFile(JSON.stringify(rollout), nodes)).toEqual([]);
+    expect(rolloutFileFindings(JSON.stringify(rollout), nodes)).toEqual([]);
     const broken = { ...rollout, stages: rollout.stages.slice(0, 2) };
-    expect(messages(checkRolloutFile(JSON.stringify(broken), nodes))).toBe(
+    expect(messages(rolloutFileFindings(JSON.stringify(broken), nodes))).toBe(
       "rollout.json lab-node-2 is in no stage and would stay at its old version",
     );
-    expect(messages(checkRolloutFile("stages: []", nodes))).toContain("is not valid JSON");
+    expect(messages(rolloutFileFindings("stages: []", nodes))).toContain("is not valid JSON");
   });
 });

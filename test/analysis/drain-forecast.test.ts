@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import { allowedDisruptions, desiredHealthy } from "../../analysis/budgets/budgets.ts";
 import { type Forecast, type ForecastSettings, forecastDrain, waves } from "../../analysis/drain/forecast.ts";
 import { podKey } from "../../analysis/drain/filters.ts";
-import { forecastText, seconds } from "../../analysis/drain/forecast-text.ts";
+import { forecastText, durationText } from "../../analysis/drain/forecast-text.ts";
 import type { BudgetFacts, Inventory } from "../../analysis/inventory.ts";
 import { budget, deployment, inventory, node, pod, select, status, workload } from "./facts.ts";
 
@@ -295,7 +295,7 @@ describe("the course of a drain", () => {
     [3600, "1 h"],
     [3900.5, "1 h 6 min"],
   ])("%d seconds read %s", (value, text) => {
-    expect(seconds(value)).toBe(text);
+    expect(durationText(value)).toBe(text);
   });
 });
 

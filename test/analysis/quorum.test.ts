@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
   type QuorumStep,
-  after,
+  membersAfter,
   quorum,
   quorumFindings,
   tolerance,
@@ -184,7 +184,7 @@ test("a step that is let through leaves a quorum of healthy voters", () => {
         return voters.filter((one) => one.healthy && one.started).length >= quorum(voters.length);
       };
       fc.pre(alive(members));
-      if (codes(members, next).length === 0) expect(alive(after(members, next))).toBe(true);
+      if (codes(members, next).length === 0) expect(alive(membersAfter(members, next))).toBe(true);
     }),
     { numRuns: 500 },
   );

@@ -5,7 +5,7 @@ import {
   type RolloutNode,
   type RolloutOptions,
   RolloutError,
-  checkRollout,
+  rolloutFindings,
   compareNames,
   planRollout,
 } from "../../analysis/artefacts/rollout.ts";
@@ -84,8 +84,8 @@ describe("checkRollout", () => {
   });
 
   test("the planned one passes, and a single sentence as verification is as good as a list", () => {
-    expect(checkRollout(good, names)).toEqual([]);
-    expect(checkRollout({ ...good, verify_between_stages: "all nodes Ready" }, names)).toEqual([]);
+    expect(rolloutFindings(good, names)).toEqual([]);
+    expect(rolloutFindings({ ...good, verify_between_stages: "all nodes Ready" }, names)).toEqual([]);
   });
 
   test.each<[string, unknown, string[]]>([
@@ -145,7 +145,7 @@ describe("checkRollout", () => {
     ["nodes as a text", { ...good, stages: [{ stage: "canary", nodes: "lab-node-0" }] }, ["ROLLOUT-SHAPE"]],
     ["not an object", null, ["ROLLOUT-SHAPE"]],
   ])("%s is refused", (_name, rollout, expected) => {
-    expect(checkRollout(rollout, names).map(({ code }) => code)).toEqual(expected);
+    expect(rolloutFindings(rollout, names).map(({ code }) => code)).toEqual(expected);
   });
 
   test("a misspelt node is answered with the one that was meant", () => {
@@ -154,7 +154,7 @@ describe("checkRollout", () => {
       ["batch1", ["lab-node-1"]],
       ["batch2", ["lab-nod-2"]],
     );
-    expect(checkRollout(wrong, names)[0]?.message).toContain('did you mean "lab-node-2"?');
+    expect(rolloutFindings(wrong, names)[0]?.message).toContain('did you mean "lab-node-2"?');
   });
 });
 
@@ -170,17 +170,17 @@ describe("properties", () => {
       fc.property(nodes, fc.nat(), fc.nat(), (given, from, to) => {
         const names = given.map(({ name }) => name);
         const rollout = planRollout(given);
-        expect(checkRollout(rollout, names)).toEqual([]);
+        expect(rolloutFindings(rollout, names)).toEqual([]);
         const victim = names[from % names.length] ?? "";
         const dropped = {
           ...rollout,
           stages: rollout.stages.map((s) => ({ ...s, nodes: s.nodes.filter((n) => n !== victim) })),
         };
-        expect(checkRollout(dropped, names)).not.toEqual([]);
+        expect(rolloutFindings(dropped, names)).not.toEqual([]);
         const stages = rollout.stages.map((s, i) =>
           i === to % rollout.stages.length ? { ...s, nodes: [...s.nodes, victim] } : s,
         );
-        expect(checkRollout({ ...rollout, stages }, names)).not.toEqual([]);
+        expect(rolloutFindings({ ...rollout, stages }, names)).not.toEqual([]);
       }),
     );
   });

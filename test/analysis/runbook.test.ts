@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { planRollout } from "../../analysis/artefacts/rollout.ts";
-import { checkRunbook, namesWord } from "../../analysis/artefacts/runbook-check.ts";
+import { runbookFindings, containsWord } from "../../analysis/artefacts/runbook-findings.ts";
 import { type RunbookFacts, renderRunbook } from "../../analysis/artefacts/runbook.ts";
 
 const nodes = ["lab-node-0", "lab-node-1", "lab-node-2"].map((name, index) => ({
@@ -20,7 +20,7 @@ const facts: RunbookFacts = {
 };
 const expected = { nodes: nodes.map(({ name }) => name), target: "v1.35.4" };
 const text = renderRunbook(facts);
-const codes = (changed: string): string[] => checkRunbook(changed, expected).map(({ code }) => code);
+const codes = (changed: string): string[] => runbookFindings(changed, expected).map(({ code }) => code);
 
 /** The check of the exercise, written anew: line numbers of the first occurrences. */
 const firstLines = (document: string): number[] =>
@@ -37,7 +37,7 @@ const inOrder = (lines: readonly number[]): boolean =>
 
 describe("the rendered runbook", () => {
   test("passes its check, and the exercise's", () => {
-    expect(checkRunbook(text, expected)).toEqual([]);
+    expect(runbookFindings(text, expected)).toEqual([]);
     expect(inOrder(firstLines(text))).toBe(true);
     expect(Buffer.byteLength(text)).toBeGreaterThan(500);
   });
@@ -67,7 +67,7 @@ describe("the rendered runbook", () => {
   test("a single node is canary and all", () => {
     const one = nodes.slice(0, 1);
     const small = renderRunbook({ ...facts, nodes: one, rollout: planRollout(one) });
-    expect(checkRunbook(small, { nodes: ["lab-node-0"], target: "1.35.4" })).toEqual([]);
+    expect(runbookFindings(small, { nodes: ["lab-node-0"], target: "1.35.4" })).toEqual([]);
     expect(small).toContain("This cluster has no other control-plane node.");
   });
 
@@ -134,7 +134,7 @@ describe("the rendered runbook", () => {
             nodes: given,
             rollout: planRollout(given, { verify }),
           });
-          expect(checkRunbook(document, { nodes: names, target: "1.35.4" })).toEqual([]);
+          expect(runbookFindings(document, { nodes: names, target: "1.35.4" })).toEqual([]);
           expect(inOrder(firstLines(document))).toBe(true);
         },
       ),
@@ -207,8 +207,8 @@ Downgrades are unsupported. If it goes wrong, restoring the snapshot is the only
 6. Upgrade the kubelet and restart it, and look whether the node is Ready and reports the new version.
 7. kubectl uncordon NODE and wait until the pods are Ready again, before the next node is touched at all.
 `;
-    expect(checkRunbook(own, expected)).toEqual([]);
-    expect(checkRunbook(own.replaceAll("\n", "\r\n"), expected)).toEqual([]);
+    expect(runbookFindings(own, expected)).toEqual([]);
+    expect(runbookFindings(own.replaceAll("\n", "\r\n"), expected)).toEqual([]);
   });
 
   test.each([
@@ -220,6 +220,6 @@ Downgrades are unsupported. If it goes wrong, restoring the snapshot is the only
     ["v1.35.40", "1.35.4", false],
     ["a.b", "a+b", false],
   ])("%j names %s: %s", (line, name, found) => {
-    expect(namesWord(line, name)).toBe(found);
+    expect(containsWord(line, name)).toBe(found);
   });
 });

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
-import { checkSkewDocument, fillSkewTemplate } from "../../analysis/artefacts/skew-template.ts";
+import { skewDocumentFindings, fillSkewTemplate } from "../../analysis/artefacts/skew-template.ts";
 
 const template = (apiserver = '"1.34"', question = '"?"'): unknown =>
   parse(`
@@ -48,7 +48,7 @@ describe("filling the template", () => {
   test("what is filled in passes the check", () => {
     for (const apiserver of ['"1.34"', '"1.9"', '"v1.29.4-eks-036c24b"', '["1.33", "1.34"]']) {
       const filled = fillSkewTemplate(template(apiserver));
-      expect(filled.ok && checkSkewDocument(filled.document)).toEqual([]);
+      expect(filled.ok && skewDocumentFindings(filled.document)).toEqual([]);
     }
   });
 
@@ -96,26 +96,26 @@ describe("filling the template", () => {
 describe("checking a filled document", () => {
   test.each(Object.keys(answers))("a wrong, open or missing %s is found", (key) => {
     const check = (value: unknown): string[] =>
-      checkSkewDocument({ apiserver: "1.34", answers: { ...answers, [key]: value } }).map(
+      skewDocumentFindings({ apiserver: "1.34", answers: { ...answers, [key]: value } }).map(
         ({ subject }) => subject,
       );
     expect(check("1.20")).toEqual([`answers.${key}`]);
     expect(check("?")).toEqual([`answers.${key}`]);
     const others = Object.fromEntries(Object.entries(answers).filter(([name]) => name !== key));
-    expect(checkSkewDocument({ apiserver: "1.34", answers: others }).map(({ subject }) => subject)).toEqual([
-      `answers.${key}`,
-    ]);
+    expect(
+      skewDocumentFindings({ apiserver: "1.34", answers: others }).map(({ subject }) => subject),
+    ).toEqual([`answers.${key}`]);
   });
 
   test("an answer that lost its quotes is found, with the reason", () => {
     const document: unknown = parse('apiserver: "1.29"\nanswers: {next_upgrade_target: 1.30}');
-    expect(checkSkewDocument(document).at(-1)).toMatchObject({
+    expect(skewDocumentFindings(document).at(-1)).toMatchObject({
       message: "is 1.3",
       repair: 'write "1.30"; in quotes, because YAML reads 1.30 as 1.3',
     });
   });
 
   test("the answers are measured against the document's own apiserver", () => {
-    expect(checkSkewDocument({ apiserver: "1.33", answers })).not.toEqual([]);
+    expect(skewDocumentFindings({ apiserver: "1.33", answers })).not.toEqual([]);
   });
 });

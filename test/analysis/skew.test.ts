@@ -4,8 +4,8 @@ import {
   type Components,
   type Range,
   SKEW_ANSWER_KEYS,
-  checkComponents,
-  checkNodePools,
+  skewFindings,
+  nodePoolFindings,
   inRange,
   skewAnswers,
   skewWindow,
@@ -15,7 +15,7 @@ import { compareMinors, formatMinor, minorOf } from "../../analysis/versions/ver
 const minors = (...texts: string[]) => texts.map((text) => minorOf(text));
 const show = ({ min, max }: Range): string => `${formatMinor(min)}..${formatMinor(max)}`;
 const codes = (components: Components): string[] =>
-  checkComponents(components).map(({ code, subject }) => `${code} ${subject}`);
+  skewFindings(components).map(({ code, subject }) => `${code} ${subject}`);
 const servers = (...versions: string[]) =>
   versions.map((version, index) => ({ name: `cp-${index}`, version }));
 
@@ -113,7 +113,7 @@ describe("answers", () => {
 describe("components", () => {
   test("everything at one version passes, vendor marks or not", () => {
     expect(
-      checkComponents({
+      skewFindings({
         apiservers: servers("v1.29.4-eks-036c24b"),
         kubelets: [{ name: "a", version: "v1.29.9-eks-1" }],
         kubeProxies: [{ name: "a", version: "v1.29.0" }],
@@ -192,7 +192,7 @@ describe("components", () => {
     ["no API server", { apiservers: [] }, ["VERSION-UNREADABLE kube-apiserver"]],
   ])("%s", (_name, components, expected) => {
     expect(codes(components)).toEqual(expected);
-    expect(checkComponents(components).every(({ severity }) => severity === "refuse")).toBe(true);
+    expect(skewFindings(components).every(({ severity }) => severity === "refuse")).toBe(true);
   });
 
   test("VER-03 a pool whose image is ahead of the control plane is refused, older ones and newer patches pass", () => {
@@ -201,7 +201,7 @@ describe("components", () => {
       { name: "workers", version: "v1.28.11" },
       { name: "patched", version: "v1.29.9" },
     ];
-    const findings = checkNodePools(["v1.29.6"], pools);
+    const findings = nodePoolFindings(["v1.29.6"], pools);
     expect(findings.map(({ subject }) => subject)).toEqual(["kubelet pool workers-mig"]);
     expect(findings[0]?.message).toContain("v1.30.2 is too new");
     expect(findings[0]?.repair).toContain("upgrade the control plane first");
@@ -212,7 +212,7 @@ describe("components", () => {
     ["1.3", "v1.32.1", "did you mean 1.30, in quotes? Otherwise: upgrade it to 1.29 or newer first"],
     ["1.2", "v1.32.1", "upgrade it to 1.29 or newer first"],
   ])("a pool's kubelet %s beside %s may have lost its zero", (version, server, repair) => {
-    expect(checkNodePools([server], [{ name: "a", version }]).map((one) => one.repair)).toEqual([repair]);
+    expect(nodePoolFindings([server], [{ name: "a", version }]).map((one) => one.repair)).toEqual([repair]);
   });
 
   test("a finding's repair, once followed, removes the finding", () => {
@@ -220,7 +220,7 @@ describe("components", () => {
       fc.property(fc.integer({ min: 20, max: 60 }), fc.integer({ min: 15, max: 65 }), (server, kubelet) => {
         const apiservers = servers(`v1.${server}.3`);
         const window = skewWindow([{ major: 1, minor: server }]).kubelet;
-        const found = checkComponents({ apiservers, kubelets: [{ name: "n", version: `v1.${kubelet}.1` }] });
+        const found = skewFindings({ apiservers, kubelets: [{ name: "n", version: `v1.${kubelet}.1` }] });
         const mine = { major: 1, minor: kubelet };
         expect(found.length === 0).toBe(
           compareMinors(mine, window.min) >= 0 && compareMinors(mine, window.max) <= 0,

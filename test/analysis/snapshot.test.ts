@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { SnapshotFacts } from "../../analysis/etcd/facts.ts";
-import { type SnapshotQuestion, checkSnapshot } from "../../analysis/etcd/snapshot.ts";
+import { type SnapshotQuestion, snapshotFindings } from "../../analysis/etcd/snapshot.ts";
 
 const good: SnapshotFacts = {
   path: "/backup/snapshot.db",
@@ -20,7 +20,7 @@ const question: Omit<SnapshotQuestion, "snapshot"> = {
   etcdClusterId: "CDF818194E3A8C32",
 };
 const codes = (more: Partial<SnapshotFacts>, ask: Partial<SnapshotQuestion> = {}): string[] =>
-  checkSnapshot({ ...question, snapshot: { ...good, ...more }, ...ask }).map(
+  snapshotFindings({ ...question, snapshot: { ...good, ...more }, ...ask }).map(
     ({ severity, code }) => `${severity} ${code}`,
   );
 
@@ -62,15 +62,15 @@ describe("ETC-05 is a snapshot good enough", () => {
 
   test("none at all holds", () => {
     expect(
-      checkSnapshot({ ...question, snapshot: null }).map(({ severity, code }) => [severity, code]),
+      snapshotFindings({ ...question, snapshot: null }).map(({ severity, code }) => [severity, code]),
     ).toEqual([["hold", "SNAPSHOT-MISSING"]]);
   });
 
   test("by its file alone it is of an unknown cluster, which is told where there is one to compare it with", () => {
     const file = { clusterUid: null, restoredRevision: null, liveRevision: null };
-    expect(codes(file, { fileAlone: true })).toEqual(["warn SNAPSHOT-CLUSTER"]);
+    expect(codes(file, { fileOnly: true })).toEqual(["warn SNAPSHOT-CLUSTER"]);
     const { now, maxAgeMinutes } = question;
-    expect(checkSnapshot({ snapshot: { ...good, ...file }, now, maxAgeMinutes, fileAlone: true })).toEqual(
+    expect(snapshotFindings({ snapshot: { ...good, ...file }, now, maxAgeMinutes, fileOnly: true })).toEqual(
       [],
     );
   });
@@ -83,7 +83,7 @@ describe("ETC-05 is a snapshot good enough", () => {
 
   test("no repair offers to skip the hash check as a way on", () => {
     for (const hash of ["mismatch", "absent", "unchecked"] as const) {
-      const text = checkSnapshot({ ...question, snapshot: { ...good, hash } })
+      const text = snapshotFindings({ ...question, snapshot: { ...good, hash } })
         .map(({ repair }) => repair)
         .join(" ");
       expect(text).not.toMatch(/skip/i);

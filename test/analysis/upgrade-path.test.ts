@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { blocks } from "../../analysis/finding.ts";
-import { type UpgradePath, checkUpgradePath, upgradeSteps } from "../../analysis/versions/upgrade-path.ts";
+import { type UpgradePath, upgradePathFindings, upgradeSteps } from "../../analysis/versions/upgrade-path.ts";
 
-const check = (path: UpgradePath) => checkUpgradePath(path);
+const check = (path: UpgradePath) => upgradePathFindings(path);
 const codes = (path: UpgradePath): string[] => check(path).map(({ code }) => code);
 
 describe("VER-01 one minor at a time", () => {

@@ -8,7 +8,7 @@ import {
   formatMinor,
   formatVersion,
   isPreRelease,
-  meantVersion,
+  intendedVersion,
   minorOf,
   parseMinorField,
   parseVersion,
@@ -195,7 +195,7 @@ describe("versions in config", () => {
     ["1.3.1", "1.33.2", "1.34.1"],
     ["1.3.1", "1.32.4", "1.33.1"],
   ])("TAL-04 target %s at %s: did you mean %s?", (target, current, meant) => {
-    expect(meantVersion(parseVersion(target), parseVersion(current))).toBe(meant);
+    expect(intendedVersion(parseVersion(target), parseVersion(current))).toBe(meant);
     const read = versionFromConfig(target, { current });
     expect(read.ok ? "" : read.repair).toBe(`did you mean ${meant}?`);
   });
@@ -209,7 +209,7 @@ describe("versions in config", () => {
     ["1.28.0", "1.29.5"],
     ["1.25.0", "1.29.5"],
   ])("target %s at %s looks deliberate", (target, current) => {
-    expect(meantVersion(parseVersion(target), parseVersion(current))).toBeNull();
+    expect(intendedVersion(parseVersion(target), parseVersion(current))).toBeNull();
   });
 
   test.each<[unknown, string]>([

@@ -5,10 +5,10 @@ import path from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { reviewEvents } from "../../analysis/engine/review.ts";
 import { blocks } from "../../analysis/finding.ts";
-import { openCluster, unreachable } from "../../cluster/connect.ts";
+import { openCluster, connectionFinding } from "../../cluster/connect.ts";
 import { readInventory } from "../../cluster/inventory.ts";
 import { stageDeletes } from "../../plans/outline.ts";
-import { readStackState } from "../../plans/pending.ts";
+import { readStackState } from "../../plans/state.ts";
 import type { ResourceView } from "../../policies/view.ts";
 import { reports, undecided } from "../policies/judge.ts";
 import { resource, UNKNOWN, urn } from "../policies/program.ts";
@@ -214,7 +214,7 @@ describe("resources, as a policy sees them", () => {
       () => null,
       (reason: unknown) => reason,
     );
-    expect(unreachable(error)).toMatchObject({ code: "CLUSTER-UNREACHABLE", severity: "hold" });
+    expect(connectionFinding(error)).toMatchObject({ code: "CLUSTER-UNREACHABLE", severity: "hold" });
   });
 });
 

@@ -6,7 +6,7 @@ import path from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { answer, Question } from "../../analysis/check/index.ts";
 import { readFiles } from "../../cluster/files/index.ts";
-import { lookAtSnapshot } from "../../commands/migrate/snapshot-file.ts";
+import { readSnapshotFile } from "../../commands/migrate/snapshot-file.ts";
 import { coversKinds } from "./kinds.ts";
 import { answerTo, judged, NOW, outcomeOf, type Case, type Outcome } from "./kit.ts";
 import { EVIDENCE, members, statusesOf } from "./members.ts";
@@ -44,7 +44,7 @@ describe("a snapshot as the way back", () => {
     writeFileSync(file, content);
     const taken = Date.parse(NOW) / 1000 - minutes * 60;
     utimesSync(file, taken, taken);
-    const { world } = readFiles([], { now: NOW, snapshot: await lookAtSnapshot(file) });
+    const { world } = readFiles([], { now: NOW, snapshot: await readSnapshotFile(file) });
     const { findings, undecided } = answer(world, Question.parse({ action: "rely-on-snapshot" }));
     expect(undecided).toEqual([]);
     expect(outcomeOf({ findings })).toBe(expected);
@@ -57,7 +57,7 @@ describe("a snapshot as the way back", () => {
     utimesSync(file, Date.parse(NOW) / 1000, Date.parse(NOW) / 1000);
     const { "snapshot.json": _, ...listed } = members("srv-old", "srv-new");
     const files = Object.entries(listed).map(([name, text]) => ({ name, text: text as string }));
-    const { world } = readFiles(files, { now: NOW, snapshot: await lookAtSnapshot(file) });
+    const { world } = readFiles(files, { now: NOW, snapshot: await readSnapshotFile(file) });
     const ask = Question.parse({ action: "leave-member", member: "srv-old" });
     expect(answer(world, ask)).toEqual({ findings: [], undecided: [] });
   });

@@ -1,6 +1,15 @@
 /** Where moto's answers are not AWS's, on answers of moto 5.2 with the parts left out that do not matter. */
 import { expect, test } from "vitest";
-import { editBalancerAttributes, editGroupInstances, editGroups, editPeerings, editRoutes, editTargetGroups, editTemplates, editTemplateTags } from "../../lab/cloud/endpoint/edits.ts";
+import {
+  editBalancerAttributes,
+  editGroupInstances,
+  editGroups,
+  editPeerings,
+  editRoutes,
+  editTargetGroups,
+  editTemplates,
+  editTemplateTags,
+} from "../../lab/cloud/endpoint/edits.ts";
 import { motoNames, privateNames } from "../../lab/cloud/endpoint/private-names.ts";
 import type { Group } from "../../lab/cloud/groups.ts";
 

@@ -3,7 +3,7 @@ import { homedir, tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { ApiError, UnreachableError } from "../../cluster/api.ts";
-import { ConnectError, expandHome, openCluster, unreachable } from "../../cluster/connect.ts";
+import { ConnectError, expandHome, openCluster, connectionFinding } from "../../cluster/connect.ts";
 import { readRecord } from "../../cluster/record.ts";
 import { failure, FakeServer, ok, withCertificates } from "./fake-server.ts";
 
@@ -74,7 +74,7 @@ describe("the way to a cluster", () => {
 
 describe("a call that failed", () => {
   it("for want of an answer is a reason to wait", () => {
-    expect(unreachable(new UnreachableError("https://x", new Error("ECONNREFUSED")))).toMatchObject({
+    expect(connectionFinding(new UnreachableError("https://x", new Error("ECONNREFUSED")))).toMatchObject({
       code: "CLUSTER-UNREACHABLE",
       severity: "hold",
       message: "https://x does not answer: ECONNREFUSED",
@@ -85,19 +85,21 @@ describe("a call that failed", () => {
     const cause = Object.assign(new Error("self-signed certificate"), {
       code: "DEPTH_ZERO_SELF_SIGNED_CERT",
     });
-    expect(unreachable(new UnreachableError("https://x", cause))?.repair).toContain("certificate authority");
+    expect(connectionFinding(new UnreachableError("https://x", cause))?.repair).toContain(
+      "certificate authority",
+    );
   });
 
   it.each([401, 403])("with %i is not", (status) => {
-    expect(unreachable(new ApiError("GET", "/x", status, { message: "no" }))).toMatchObject({
+    expect(connectionFinding(new ApiError("GET", "/x", status, { message: "no" }))).toMatchObject({
       code: "CLUSTER-DENIED",
       severity: "refuse",
     });
   });
 
   it("for other reasons is none of these", () => {
-    expect(unreachable(new ApiError("GET", "/x", 404, {}))).toBeUndefined();
-    expect(unreachable(new TypeError("bug"))).toBeUndefined();
+    expect(connectionFinding(new ApiError("GET", "/x", 404, {}))).toBeUndefined();
+    expect(connectionFinding(new TypeError("bug"))).toBeUndefined();
   });
 
   it("tells every address that was tried", () => {

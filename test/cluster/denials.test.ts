@@ -1,6 +1,6 @@
 /** The 403 of a starting API server, and the 403 of a missing permission. */
 import { afterEach, expect, it, vi } from "vitest";
-import { unreachable } from "../../cluster/connect.ts";
+import { connectionFinding } from "../../cluster/connect.ts";
 import { failure, FakeServer, ok, withCertificates, type Answer } from "./fake-server.ts";
 
 withCertificates();
@@ -40,7 +40,7 @@ it.each([
   ["a proxy that denies everything", { status: 403, body: "access denied" }],
 ])("reports the denial of %s without waiting", async (_, readiness) => {
   const fake = await FakeServer.start(({ path }) => (path === "/readyz" ? readiness : DENIED));
-  expect(await fake.api.get("/x").catch(unreachable)).toMatchObject({ code: "CLUSTER-DENIED" });
+  expect(await fake.api.get("/x").catch(connectionFinding)).toMatchObject({ code: "CLUSTER-DENIED" });
   expect(fake.lines()).toEqual(["GET /x", "GET /readyz", "GET /x"]);
 });
 

@@ -132,7 +132,7 @@ describe("a pod", () => {
       nodeSelector: { pool: "general" },
       requiredAffinity: null,
       claims: ["data-web", "web-7d9f8-abcde-scratch"],
-      ownClaims: ["web-7d9f8-abcde-scratch"],
+      ephemeralClaims: ["web-7d9f8-abcde-scratch"],
       affinity: [],
       antiAffinity: [],
       spread: [],

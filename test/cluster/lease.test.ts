@@ -2,8 +2,8 @@ import { spawnSync } from "node:child_process";
 import { hostname } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { acquireLease, type Held } from "../../cluster/lease.ts";
-import { patiently } from "../../cluster/patience.ts";
+import { acquireLease, type HeldLease } from "../../cluster/lease.ts";
+import { withRetries } from "../../cluster/retry.ts";
 import { testContext } from "../commands/context.ts";
 import { failure, FakeServer, ok, unknown, withCertificates, type Asked } from "./fake-server.ts";
 
@@ -62,7 +62,7 @@ function take(fake: FakeServer, more: { signal?: AbortSignal; what?: string } = 
     signal: more.signal ?? new AbortController().signal,
     lost: (reason) => lost.push(reason),
     wait: () => sleep(20),
-    retried: (work) => patiently(testContext(fake.api), work, 20),
+    retried: (work) => withRetries(testContext(fake.api), work, 20),
   });
   return { held, progress, lost };
 }
@@ -174,7 +174,7 @@ describe.concurrent("the lock of a cluster", () => {
     );
     await Promise.race(takers);
     await sleep(200);
-    const settled = await Promise.all(takers.map((taker) => within<Held | null>(taker, 0)));
+    const settled = await Promise.all(takers.map((taker) => within<HeldLease | null>(taker, 0)));
     const winners = settled.filter((one) => one !== "waits");
     expect(winners).toHaveLength(1);
     stop.abort(new Error("enough"));

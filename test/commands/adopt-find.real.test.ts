@@ -6,12 +6,12 @@ import type { Finding } from "../../analysis/finding.ts";
 import { referencesIn, resolved, type DeclaredResource } from "../../analysis/adoption/declared.ts";
 import type { AwsAccess } from "../../cluster/aws/access.ts";
 import { EXISTING_FINDERS } from "../../cluster/aws/find/existing.ts";
-import { findMade } from "../../cluster/aws/find/index.ts";
+import { findCandidates } from "../../cluster/aws/find/index.ts";
 import { search } from "../../commands/adopt/search.ts";
 import type { VpcConfig } from "../../config/vpc.ts";
 import { declaredForAdoption } from "../../plans/vpc/declared.ts";
-import { settle } from "../../plans/vpc/settings.ts";
-import { strangerFindings } from "../../plans/vpc/strangers.ts";
+import { resolveSettings } from "../../plans/vpc/settings.ts";
+import { unadoptedWorkerFindings } from "../../plans/vpc/name-conflicts.ts";
 import { sampleConfig } from "../config/vpc-sample.ts";
 import { onMoto, region, type Account } from "../cloud/moto.ts";
 import { providerOn, type Made, type Provider } from "../plugins/aws-provider.ts";
@@ -83,8 +83,8 @@ function inputsOf({ type, inputs }: DeclaredResource): Readonly<Record<string, u
 }
 
 const strangers = (): Promise<readonly Finding[]> =>
-  strangerFindings(settle(config), new Set(), "prod", (things) =>
-    findMade(access, things, context.signal, EXISTING_FINDERS),
+  unadoptedWorkerFindings(resolveSettings(config), new Set(), "prod", (things) =>
+    findCandidates(access, things, context.signal, EXISTING_FINDERS),
   );
 
 test("a preview of baseline refuses to make them again, and had nothing to refuse before", async () => {
@@ -95,7 +95,7 @@ test("a preview of baseline refuses to make them again, and had nothing to refus
 
 test("each is found, and `pulumi import` takes what is found", async () => {
   const judged = await search(declared, {}, (sought) =>
-    findMade(access, sought, context.signal, EXISTING_FINDERS),
+    findCandidates(access, sought, context.signal, EXISTING_FINDERS),
   );
   expect(judged.filter(({ verdict }) => verdict.kind !== "there")).toEqual([]);
   for (const { create: one, verdict } of judged) {

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { Refusal, type Context } from "../../commands/runtime/context.ts";
 import type { DrainSpec } from "../../commands/drain/index.ts";
-import type { Entry } from "../../commands/runtime/journal.ts";
+import type { EvictionEntry } from "../../commands/runtime/journal.ts";
 import { FakeCluster } from "../cluster/fake-cluster.ts";
 
 export const spec = (nodes: readonly string[], more: Partial<DrainSpec> = {}): DrainSpec => ({
@@ -40,11 +40,11 @@ export async function refusal(promise: Promise<unknown>): Promise<Refusal> {
   return error;
 }
 
-export const journal = (file: string): Entry[] =>
+export const journal = (file: string): EvictionEntry[] =>
   readFileSync(file, "utf8")
     .trim()
     .split("\n")
-    .map((line) => JSON.parse(line) as Entry);
+    .map((line) => JSON.parse(line) as EvictionEntry);
 
 export const times = (values: readonly string[]): Record<string, number> =>
   Object.fromEntries(values.map((value) => [value, values.filter((one) => one === value).length]));

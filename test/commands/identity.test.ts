@@ -74,7 +74,7 @@ describe("etcd", () => {
       const out = temporaryFolder();
       const bound = { clusterUid: "cluster-uid", nodes: {}, etcd: { clusterId: "c", members: ["a"] } };
       const context = testContext(untouchable, { out, input: snapshotIn(out), document: { bound } });
-      await new FreshSnapshot(context, { maxAgeMinutes: 30, etcd: { endpoints: ["https://m"] } }).demand();
+      await new FreshSnapshot(context, { maxAgeMinutes: 30, etcd: { endpoints: ["https://m"] } }).ensure();
     }
 
     it("is read again, and refused where it is another", async () => {

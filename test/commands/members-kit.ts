@@ -172,7 +172,7 @@ export const releaseA = (
   context: TestContext,
   { aws, etcd }: ControlPlane,
   more: Partial<ReleaseSpec> = {},
-): Promise<Outcome> => release(context, releaseSpec(more), aws, etcd, { lookMs: 5, nodeGraceMs: 20 });
+): Promise<Outcome> => release(context, releaseSpec(more), aws, etcd, { pollMs: 5, nodeGraceMs: 20 });
 
 /** Its group starts it in another place, and it attaches the volume. Etcd is not up yet. */
 export function starts({ aws }: ControlPlane, vpc: Vpc, ip: string, volume = "vol-a"): void {

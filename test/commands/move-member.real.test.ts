@@ -65,7 +65,7 @@ it("moves, and nobody who writes notices more than a moment", async () => {
   aws.onEnd = () => {
     killed = etcd.kill("a");
   };
-  const timing = { lookMs: 50, nodeGraceMs: 20 };
+  const timing = { pollMs: 50, nodeGraceMs: 20 };
   const left = await release(context, releaseSpec({ steady, timeoutSeconds: 120 }), aws, tool, timing);
   await killed;
   expect(left.seen["leader"]).not.toBeNull();

@@ -5,7 +5,7 @@ import { beforeAll, expect, test } from "vitest";
 import type { PendingCreate } from "../../analysis/recovery/state.ts";
 import { judge, type Verdict } from "../../analysis/recovery/verdict.ts";
 import type { AwsAccess } from "../../cluster/aws/access.ts";
-import { revokeDefaultEgress, findMade, FINDERS } from "../../cluster/aws/find/index.ts";
+import { revokeDefaultEgress, findCandidates, FINDERS } from "../../cluster/aws/find/index.ts";
 import type { Properties as Values } from "../../lab/plugins/shared/values.ts";
 import { onMoto, region, type Account } from "../cloud/moto.ts";
 import { providerOn, type Provider } from "../plugins/aws-provider.ts";
@@ -198,7 +198,7 @@ async function verdictOn(type: string, inputs: Values): Promise<Verdict> {
     provider: null,
     inputs,
   };
-  const found = await findMade(access, [pending], context.signal);
+  const found = await findCandidates(access, [pending], context.signal);
   const [judged] = judge({ resources: [], creates: [pending] }, found);
   if (judged === undefined) throw new Error("no verdict");
   return judged.verdict;

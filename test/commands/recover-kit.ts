@@ -80,7 +80,7 @@ export class FakeEngine implements StackEngine {
     return Promise.reject(new Error("a recovery has its config before it begins"));
   }
 
-  take(file: string): Promise<void> {
+  importResources(file: string): Promise<void> {
     this.log.push("take");
     const { nameTable, resources } = JSON.parse(this.#files.get(file) ?? "") as ImportFile;
     const taken = resources.map(({ type, logicalName, id, parent = "", provider = "" }): Wire => {

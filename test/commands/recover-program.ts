@@ -8,7 +8,7 @@ import { AutoScalingGroup, LaunchTemplate, Provider } from "../../components/aws
 import { SharedWorkers } from "../../components/shared-workers.ts";
 import { WorkerPool } from "../../components/worker-pool.ts";
 import { VpcConfig } from "../../config/vpc.ts";
-import { readStackState } from "../../plans/pending.ts";
+import { readStackState } from "../../plans/state.ts";
 import { providerArgs } from "../../plans/vpc/provider.ts";
 import { network, pool, records, shared } from "../components/samples.ts";
 

@@ -9,7 +9,7 @@ import { beforeAll, expect, test } from "vitest";
 import { parse as parseYaml, stringify as toYaml } from "yaml";
 import { readState, type PendingCreate } from "../../analysis/recovery/state.ts";
 import { judge } from "../../analysis/recovery/verdict.ts";
-import { findMade, FINDERS } from "../../cluster/aws/find/index.ts";
+import { findCandidates, FINDERS } from "../../cluster/aws/find/index.ts";
 import { Engine, ok, operations } from "../../lab/engine/index.ts";
 import { ensure } from "../../toolchain/index.ts";
 import { afterwards, withCleanup } from "../cluster/cleanup.ts";
@@ -130,7 +130,7 @@ test("then one `up` makes the rest: nothing twice, and nothing left to change", 
     inputs,
   }));
   expect(creates.length).toBeGreaterThan(30);
-  const found = await findMade(access, creates, new AbortController().signal);
+  const found = await findCandidates(access, creates, new AbortController().signal);
   const judged = judge({ resources: [], creates }, found);
   expect(judged.filter(({ verdict }) => verdict.kind !== "there")).toEqual([]);
 });

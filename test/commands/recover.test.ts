@@ -194,7 +194,7 @@ describe("a person's answer", () => {
 
 it("keeps the notes where the engine did not take what was there", async () => {
   const { engine, run } = stage([], [pending()], () => [made("vpc-2")]);
-  engine.take = () => Promise.resolve();
+  engine.importResources = () => Promise.resolve();
   await expect(run()).rejects.toThrow(/the state changed during recovery \(vpc\)/);
   expect(pendingNames(engine)).toEqual(["vpc"]);
 });

@@ -12,8 +12,8 @@ import {
   type Context,
 } from "../../commands/runtime/context.ts";
 import type { CommandDocument } from "../../analysis/documents/command.ts";
-import { Journal, type Entry } from "../../commands/runtime/journal.ts";
-import { sha256, writeWhole } from "../../commands/runtime/files.ts";
+import { Journal, type EvictionEntry } from "../../commands/runtime/journal.ts";
+import { sha256, writeAtomically } from "../../commands/runtime/files.ts";
 import { COMMANDS } from "../../commands/registry.ts";
 import { run } from "../../commands/runtime/run.ts";
 import { FakeCluster } from "../cluster/fake-cluster.ts";
@@ -319,7 +319,7 @@ describe.concurrent("as the engine starts it", () => {
 });
 
 describe("a journal", () => {
-  const entry = (uid: string): Entry => ({
+  const entry = (uid: string): EvictionEntry => ({
     at: "2026-01-01T00:00:00.000Z",
     event: "asked",
     node: "a",
@@ -358,8 +358,8 @@ describe("a file", () => {
   it("is whole or not there, and nothing is left beside it", async () => {
     const folder = temporaryFolder();
     const file = path.join(folder, "a/b.txt");
-    await writeWhole(file, "one");
-    await writeWhole(file, "two");
+    await writeAtomically(file, "one");
+    await writeAtomically(file, "two");
     expect(readFileSync(file, "utf8")).toBe("two");
     expect(readdirSync(path.dirname(file))).toEqual(["b.txt"]);
   });

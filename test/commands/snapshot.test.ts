@@ -313,7 +313,7 @@ describe("a snapshot that irreversible work relies on", () => {
       input: snapshotFacts === null ? null : { facts: { snapshot: snapshotFacts } },
       document: { bound: { clusterUid, nodes: {} } },
     });
-    return new FreshSnapshot(context, spec).demand();
+    return new FreshSnapshot(context, spec).ensure();
   };
 
   it("is there, whole, fresh and of this cluster", async () => {

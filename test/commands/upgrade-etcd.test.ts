@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { Refusal } from "../../commands/runtime/context.ts";
 import { gate } from "../../commands/gates/judge.ts";
 import { upgradeControlPlane } from "../../commands/kubeadm/upgrade-control-plane.ts";
-import { settle } from "../../plans/upgrade/settings.ts";
+import { resolveSettings } from "../../plans/upgrade/settings.ts";
 import { upgradeStages } from "../../plans/upgrade/index.ts";
 import { FakeCluster } from "../cluster/fake-cluster.ts";
 import { failure, ok, withCertificates } from "../cluster/fake-server.ts";
@@ -73,7 +73,7 @@ async function controlPlane(given: Given = {}) {
   };
   const enter = (stage: string) => {
     const live = facts(NODES, NODES);
-    const settled = settle(config({ target: TARGET, ...settings }), live);
+    const settled = resolveSettings(config({ target: TARGET, ...settings }), live);
     if (!settled.ok) throw new Error("the settings do not fit");
     const demands = upgradeStages(settled.settings, live).find(({ name }) => name === stage)?.gate ?? [];
     const requirements = demands.filter(({ condition }) => condition === "upgrade-path");

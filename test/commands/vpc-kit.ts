@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import type { Outcome } from "../../commands/runtime/context.ts";
-import type { EndingEntry } from "../../commands/drain-workers/termination-steps.ts";
+import type { TerminationEntry } from "../../commands/drain-workers/termination-steps.ts";
 import { drainAll } from "../../commands/drain-workers/index.ts";
 import type { DrainWorkersSpec } from "../../commands/drain-workers/spec.ts";
 import { FakeCluster } from "../cluster/fake-cluster.ts";
@@ -56,7 +56,7 @@ export const drainOld = (
   context: TestContext,
   { aws }: World,
   more: Partial<DrainWorkersSpec> = {},
-): Promise<Outcome> => drainAll(context, drainSpec(more), aws, { lookMs: 5, nodeGraceMs: 20 });
+): Promise<Outcome> => drainAll(context, drainSpec(more), aws, { pollMs: 5, nodeGraceMs: 20 });
 
 /** What the journal says of one instance, or of all: the steps in order. */
 export function stepsOf(context: TestContext, instance?: string): string[] {
@@ -64,7 +64,7 @@ export function stepsOf(context: TestContext, instance?: string): string[] {
   return readFileSync(file, "utf8")
     .trim()
     .split("\n")
-    .map((line) => JSON.parse(line) as EndingEntry)
+    .map((line) => JSON.parse(line) as TerminationEntry)
     .filter((entry) => instance === undefined || entry.instance === instance)
     .map(({ step }) => step);
 }

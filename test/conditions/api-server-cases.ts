@@ -1,16 +1,16 @@
 /** Who reaches the API server, and by which address. */
-import type { Demand } from "../../analysis/conditions/index.ts";
+import type { ConditionCall } from "../../analysis/conditions/index.ts";
 import { account, securityGroup } from "../analysis/vpc/aws.ts";
 import { world, type Case } from "./case.ts";
 
 const apiStays = {
   condition: "api-stays",
   with: { ranges: ["10.0.0.0/16"], url: "https://api.example.com" },
-} satisfies Demand;
+} satisfies ConditionCall;
 const apiClients = {
   condition: "api-clients",
   with: { securityGroup: "sg-masters", port: 6_443, ranges: ["10.9.0.0/16"], setting: "admits" },
-} satisfies Demand;
+} satisfies ConditionCall;
 const admitted = (range: string, port: number | null) => ({
   range,
   protocol: port === null ? "-1" : "tcp",
@@ -18,7 +18,7 @@ const admitted = (range: string, port: number | null) => ({
 });
 const machines = (...admits: readonly Parameters<typeof admitted>[]) => ({
   ...securityGroup("masters", "old"),
-  admits: admits.map((one) => admitted(...one)),
+  allows: admits.map((one) => admitted(...one)),
 });
 const BALANCERS = {
   groupId: "sg-balancer",
@@ -64,8 +64,8 @@ export const apiServerCases: readonly Case[] = [
       aws: account({
         securityGroups: [
           { ...machines(["10.0.0.0/8", 6_443], ["10.0.0.0/8", null]), references: [BALANCERS] },
-          { ...securityGroup("balancer", "old"), admits: [admitted("172.16.0.0/12", 6_443)] },
-          { ...securityGroup("others", "old"), admits: [admitted("192.0.2.0/24", 6_443)] },
+          { ...securityGroup("balancer", "old"), allows: [admitted("172.16.0.0/12", 6_443)] },
+          { ...securityGroup("others", "old"), allows: [admitted("192.0.2.0/24", 6_443)] },
         ],
       }),
     },

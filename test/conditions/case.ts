@@ -1,11 +1,11 @@
 /** One case of one condition. */
-import type { Demand } from "../../analysis/conditions/index.ts";
+import type { ConditionCall } from "../../analysis/conditions/index.ts";
 import type { World } from "../../analysis/world.ts";
 import { inventory } from "../analysis/facts.ts";
 
 export interface Case {
   readonly says: string;
-  readonly demand: Demand;
+  readonly demand: ConditionCall;
   readonly world: World;
   /** Codes with severities; empty: it holds. */
   readonly finds: readonly string[];

@@ -5,7 +5,7 @@ import {
   judge,
   needsOf,
   type ConditionName,
-  type Demand,
+  type ConditionCall,
 } from "../../analysis/conditions/index.ts";
 import { world, type Case } from "./case.ts";
 import { apiServerCases } from "./api-server-cases.ts";
@@ -159,7 +159,7 @@ describe("the registry", () => {
     ]);
   });
 
-  const demandOf = (name: ConditionName): Demand => {
+  const demandOf = (name: ConditionName): ConditionCall => {
     const found = cases.find((one) => one.demand.condition === name);
     if (found === undefined) throw new Error(`no case of ${name}`);
     return found.demand;

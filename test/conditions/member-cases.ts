@@ -1,6 +1,6 @@
 /** Conditions on the members of the control plane. */
 import type { EbsVolumeFacts } from "../../analysis/aws.ts";
-import type { Demand } from "../../analysis/conditions/index.ts";
+import type { ConditionCall } from "../../analysis/conditions/index.ts";
 import type { EtcdMemberFacts, World } from "../../analysis/world.ts";
 import type { Member } from "../../analysis/etcd/facts.ts";
 import { volumeFacts } from "../../cluster/aws/facts.ts";
@@ -8,21 +8,24 @@ import { pod } from "../analysis/facts.ts";
 import { account, instance, worker } from "../analysis/vpc/aws.ts";
 import { world, type Case } from "./case.ts";
 
-const members = { condition: "etcd-members", with: { voters: 3 } } satisfies Demand;
+const members = { condition: "etcd-members", with: { voters: 3 } } satisfies ConditionCall;
 const reviewed = {
   condition: "etcd-members",
   with: { voters: 3, etcd: { clusterId: "c1", members: ["1a", "1b", "1c"] } },
-} satisfies Demand;
+} satisfies ConditionCall;
 const movable = {
   condition: "member-movable",
   with: { voters: 3, member: "a", group: "cp-a", from: "old", mayBeDown: false },
-} satisfies Demand;
-const back = { ...movable, with: { ...movable.with, mayBeDown: true } } satisfies Demand;
-const inNew = { condition: "members-in", with: { groups: ["cp-a", "cp-b"], vpc: "new" } } satisfies Demand;
+} satisfies ConditionCall;
+const back = { ...movable, with: { ...movable.with, mayBeDown: true } } satisfies ConditionCall;
+const inNew = {
+  condition: "members-in",
+  with: { groups: ["cp-a", "cp-b"], vpc: "new" },
+} satisfies ConditionCall;
 const volume = {
   condition: "member-volume",
   with: { volume: "vol-a", zone: "eu-central-1a", group: "cp-a" },
-} satisfies Demand;
+} satisfies ConditionCall;
 
 const member = (name: string, more: Partial<Member> = {}): Member => ({
   id: `1${name}`,

@@ -12,14 +12,14 @@ import {
   vpc,
   worker,
 } from "../analysis/vpc/aws.ts";
-import type { Demand } from "../../analysis/conditions/index.ts";
+import type { ConditionCall } from "../../analysis/conditions/index.ts";
 import { world, type Case } from "./case.ts";
 
 const available = {
   condition: "vpc-available",
   with: { vpc: "new", zones: ["eu-central-1a"] },
-} satisfies Demand;
-const peered = { condition: "peering-active", with: { between: ["old", "new"] } } satisfies Demand;
+} satisfies ConditionCall;
+const peered = { condition: "peering-active", with: { between: ["old", "new"] } } satisfies ConditionCall;
 const routes = [
   table("old", [["10.1.0.0/16", "pcx-1"]]),
   table("new", [
@@ -28,12 +28,12 @@ const routes = [
   ]),
 ];
 const joined = account({ peerings: [peering()], routeTables: routes });
-const ready = { condition: "group-nodes-ready", with: { groups: ["general-new"] } } satisfies Demand;
+const ready = { condition: "group-nodes-ready", with: { groups: ["general-new"] } } satisfies ConditionCall;
 const quiet = {
   condition: "groups-quiet",
   with: { groups: ["general-old"], processes: ["AZRebalance", "ScheduledActions"] },
-} satisfies Demand;
-const empty = { condition: "groups-empty", with: { groups: ["general-old"] } } satisfies Demand;
+} satisfies ConditionCall;
+const empty = { condition: "groups-empty", with: { groups: ["general-old"] } } satisfies ConditionCall;
 const gone = {
   condition: "aws-gone",
   with: {
@@ -42,7 +42,7 @@ const gone = {
     targetGroups: ["web"],
     securityGroups: [{ vpc: "old", name: "workers" }],
   },
-} satisfies Demand;
+} satisfies ConditionCall;
 const inService = account({
   instances: [instance("i-1", "new"), instance("i-2", "new")],
   groups: [group("general-new", ["i-1", "i-2"])],

@@ -1,6 +1,6 @@
 /** Conditions on names: where the zone and its resolvers lead. */
 import type { DnsAnswer, RecordFacts } from "../../analysis/aws.ts";
-import type { Demand } from "../../analysis/conditions/index.ts";
+import type { ConditionCall } from "../../analysis/conditions/index.ts";
 import { account, balancer, instance } from "../analysis/vpc/aws.ts";
 import { world, type Case } from "./case.ts";
 
@@ -11,12 +11,12 @@ const pointing = {
     names: ["shop.example.com", "*.apps.example.com"],
     target: { balancer: "web-migration" },
   },
-} satisfies Demand;
+} satisfies ConditionCall;
 
 const toMember = {
   condition: "records-point-to",
   with: { zoneId: "Z1", names: ["api.example.com"], target: { group: "members-a" } },
-} satisfies Demand;
+} satisfies ConditionCall;
 
 const NEW = "web-migration-0123.elb.eu-central-1.amazonaws.com";
 const OLD = "web-0123.elb.eu-central-1.amazonaws.com";

@@ -1,6 +1,6 @@
 /** Conditions on what is left where all is to go. */
-import type { AwsFacts, InterfaceFacts, TenantFacts } from "../../analysis/aws.ts";
-import type { Demand } from "../../analysis/conditions/index.ts";
+import type { AwsFacts, InterfaceFacts, VpcDependentFacts } from "../../analysis/aws.ts";
+import type { ConditionCall } from "../../analysis/conditions/index.ts";
 import type { World } from "../../analysis/world.ts";
 import { account, balancer, instance, peering, securityGroup, subnet, table } from "../analysis/vpc/aws.ts";
 import { world, type Case } from "./case.ts";
@@ -16,13 +16,17 @@ const empty = {
       peers: ["new"],
     },
   },
-} satisfies Demand;
+} satisfies ConditionCall;
 const bare = {
   ...empty,
   with: { vpc: "old", own: { ...empty.with.own, natGateways: [], internetGateway: false } },
-} satisfies Demand;
+} satisfies ConditionCall;
 
-const tenant = (kind: TenantFacts["kind"], id: string, more: Partial<TenantFacts> = {}): TenantFacts => ({
+const tenant = (
+  kind: VpcDependentFacts["kind"],
+  id: string,
+  more: Partial<VpcDependentFacts> = {},
+): VpcDependentFacts => ({
   kind,
   id,
   vpcId: "vpc-old",
@@ -42,11 +46,11 @@ const internet = tenant("internet gateway", "igw-1");
 
 const having = (
   aws: Partial<AwsFacts>,
-  tenants: readonly TenantFacts[] = [],
+  tenants: readonly VpcDependentFacts[] = [],
   interfaces: readonly InterfaceFacts[] = [],
 ): World => ({ ...world(), aws: account(aws), tenants, interfaces });
 
-const names = { condition: "names-gone", with: { names: ["web-2", "prod-edge-2"] } } satisfies Demand;
+const names = { condition: "names-gone", with: { names: ["web-2", "prod-edge-2"] } } satisfies ConditionCall;
 const called = (name: string, type = "volume", id = "vol-1") => ({ id, type, name });
 
 export const leftoverCases: readonly Case[] = [

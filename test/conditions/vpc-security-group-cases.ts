@@ -1,6 +1,6 @@
 /** Conditions on security groups: those of others, and those that are to go. */
 import type { InterfaceFacts } from "../../analysis/aws.ts";
-import type { Demand } from "../../analysis/conditions/index.ts";
+import type { ConditionCall } from "../../analysis/conditions/index.ts";
 import type { World } from "../../analysis/world.ts";
 import { account, securityGroup } from "../analysis/vpc/aws.ts";
 import { world, type Case } from "./case.ts";
@@ -8,8 +8,11 @@ import { world, type Case } from "./case.ts";
 const masters = {
   condition: "security-group-there",
   with: { vpc: "old", id: "sg-masters" },
-} satisfies Demand;
-const free = { condition: "security-group-free", with: { vpc: "old", name: "workers" } } satisfies Demand;
+} satisfies ConditionCall;
+const free = {
+  condition: "security-group-free",
+  with: { vpc: "old", name: "workers" },
+} satisfies ConditionCall;
 
 const having = (
   securityGroups: readonly ReturnType<typeof securityGroup>[],

@@ -1,22 +1,22 @@
 /** Conditions on the load balancers of other Services. */
 import type { V1Service } from "@kubernetes/client-node";
-import type { Demand } from "../../analysis/conditions/index.ts";
+import type { ConditionCall } from "../../analysis/conditions/index.ts";
 import { serviceFacts } from "../../cluster/inventory.ts";
 import { account, instance, worker } from "../analysis/vpc/aws.ts";
 import { world, type Case } from "./case.ts";
 
-const pinned = (labels = {}): Demand => ({
+const pinned = (labels = {}): ConditionCall => ({
   condition: "service-balancers-pinned",
   with: { pools: [{ team: "shop", ...labels }] },
 });
-const moved: Demand = {
+const moved: ConditionCall = {
   condition: "service-balancers-moved",
   with: { vpc: "old", clusterTag: "prod", labels: {} },
 };
 const STALLS = ["warn SERVICE-BALANCER-STALLS"];
 
 function given(
-  demand: Demand,
+  demand: ConditionCall,
   settings: Readonly<Record<string, string>>,
   finds: readonly string[],
   type = "LoadBalancer",

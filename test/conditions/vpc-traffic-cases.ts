@@ -9,21 +9,24 @@ import {
   targetGroup,
   worker,
 } from "../analysis/vpc/aws.ts";
-import type { Demand } from "../../analysis/conditions/index.ts";
+import type { ConditionCall } from "../../analysis/conditions/index.ts";
 import { world, type Case } from "./case.ts";
 
 const name = { namespace: "ingress", service: "web" };
-const present = { condition: "service-present", with: { ...name, nodePort: 30_080 } } satisfies Demand;
-const local = { condition: "traffic-policy", with: { ...name, policy: "Local" } } satisfies Demand;
+const present = { condition: "service-present", with: { ...name, nodePort: 30_080 } } satisfies ConditionCall;
+const local = { condition: "traffic-policy", with: { ...name, policy: "Local" } } satisfies ConditionCall;
 const healthy = (atLeast: number, zones: string[] = []) =>
-  ({ condition: "targets-healthy", with: { targetGroup: "web", atLeast, zones } }) satisfies Demand;
-const targetsLocal = { condition: "targets-local", with: { ...name, targetGroup: "web" } } satisfies Demand;
-const none = { condition: "targets-none", with: { targetGroup: "web" } } satisfies Demand;
+  ({ condition: "targets-healthy", with: { targetGroup: "web", atLeast, zones } }) satisfies ConditionCall;
+const targetsLocal = {
+  condition: "targets-local",
+  with: { ...name, targetGroup: "web" },
+} satisfies ConditionCall;
+const none = { condition: "targets-none", with: { targetGroup: "web" } } satisfies ConditionCall;
 const idle = {
   condition: "balancer-idle",
   with: { loadBalancer: "web", maxCutConnections: 0, setting: "vpc.ingress.maxCutConnections" },
-} satisfies Demand;
-const nearlyIdle = { ...idle, with: { ...idle.with, maxCutConnections: 5 } } satisfies Demand;
+} satisfies ConditionCall;
+const nearlyIdle = { ...idle, with: { ...idle.with, maxCutConnections: 5 } } satisfies ConditionCall;
 const flows = (activeFlows: number | null) => ({
   ...world(),
   aws: account({ loadBalancers: [balancer("web", { activeFlows })] }),

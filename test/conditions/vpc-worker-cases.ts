@@ -10,33 +10,33 @@ import {
   vpc,
   worker,
 } from "../analysis/vpc/aws.ts";
-import type { Demand } from "../../analysis/conditions/index.ts";
+import type { ConditionCall } from "../../analysis/conditions/index.ts";
 import { world, type Case } from "./case.ts";
 
 const place = { vpc: "old", clusterTag: TAG };
 const selected = { ...place, labels: {} };
 const taint = { key: "migration", value: "migration", effect: "NoSchedule" };
 const tainted = (present: boolean) =>
-  ({ condition: "nodes-tainted", with: { ...place, taint, present } }) satisfies Demand;
+  ({ condition: "nodes-tainted", with: { ...place, taint, present } }) satisfies ConditionCall;
 const drainable = {
   condition: "workers-drainable",
   with: { ...selected, acknowledge: [], taints: [taint] },
-} satisfies Demand;
-const empty = { condition: "workers-empty", with: { ...selected, acknowledge: [] } } satisfies Demand;
-const detached = { condition: "attachments-gone", with: selected } satisfies Demand;
+} satisfies ConditionCall;
+const empty = { condition: "workers-empty", with: { ...selected, acknowledge: [] } } satisfies ConditionCall;
+const detached = { condition: "attachments-gone", with: selected } satisfies ConditionCall;
 const fits = {
   condition: "capacity-fits",
   with: { from: "old", to: "new", clusterTag: TAG, labels: {}, acknowledge: [] },
-} satisfies Demand;
+} satisfies ConditionCall;
 const zones = (...all: string[]) =>
   ({
     condition: "volume-zones",
     with: { ...selected, pools: [{ name: "general", labels: {}, taints: [], zones: all }] },
-  }) satisfies Demand;
+  }) satisfies ConditionCall;
 const moved = {
   condition: "service-pods-in",
   with: { vpc: "new", clusterTag: TAG, namespace: "ingress", service: "web", atLeast: 2 },
-} satisfies Demand;
+} satisfies ConditionCall;
 
 const instances = [instance("i-old", "old"), instance("i-new", "new")];
 const aws = account({ instances });

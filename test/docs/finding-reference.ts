@@ -6,11 +6,14 @@ import { catalogue } from "../../analysis/finding.ts";
 const ROOT = path.resolve(import.meta.dirname, "../..");
 
 const fileOf = new Map<string, string>();
-for (const file of globSync("{analysis,cluster,commands,components,config,plans,policies}/**/*.ts", { cwd: ROOT })) {
+for (const file of globSync("{analysis,cluster,commands,components,config,plans,policies}/**/*.ts", {
+  cwd: ROOT,
+})) {
   const source = readFileSync(path.join(ROOT, file), "utf8");
   if (source.includes("defineRule(")) await import(path.join(ROOT, file));
   for (const [, code = ""] of source.matchAll(/defineRule\(\{\s*code: "([^"]+)"/gu)) {
-    if (fileOf.has(code)) throw new Error(`${code} is declared in ${String(fileOf.get(code))} and in ${file}`);
+    if (fileOf.has(code))
+      throw new Error(`${code} is declared in ${String(fileOf.get(code))} and in ${file}`);
     fileOf.set(code, file);
   }
 }

@@ -9,10 +9,10 @@ import type { PlanName } from "../../config/stack.ts";
 import type { Stage } from "../../plans/stage.ts";
 import { Settings as ServerSettings } from "../../plans/server/settings.ts";
 import { serverStages } from "../../plans/server/index.ts";
-import { settle as settleUpgrade } from "../../plans/upgrade/settings.ts";
+import { resolveSettings as settleUpgrade } from "../../plans/upgrade/settings.ts";
 import { upgradeStages } from "../../plans/upgrade/index.ts";
-import { settle as settleVpc } from "../../plans/vpc/settings.ts";
-import { stagesOf } from "../../plans/vpc/index.ts";
+import { resolveSettings as settleVpc } from "../../plans/vpc/settings.ts";
+import { vpcStages } from "../../plans/vpc/index.ts";
 import { exampleFacts, exampleStack, page, PLANS, ROOT } from "./example.ts";
 
 export const pageOf = (plan: PlanName): string => `docs/${plan}.md`;
@@ -27,7 +27,7 @@ export const exampleStages: Readonly<Record<PlanName, () => readonly Stage[]>> =
     if (!settled.ok) throw new Error(settled.problems.map(describe).join("\n"));
     return upgradeStages(settled.settings, exampleFacts);
   },
-  vpc: () => stagesOf(settleVpc(exampleStack("vpc").vpc)),
+  vpc: () => vpcStages(settleVpc(exampleStack("vpc").vpc)),
 };
 
 /** The plan's page with the section regenerated. */

@@ -3,8 +3,8 @@ import { readdirSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
 import { declaredForAdoption } from "../../plans/vpc/declared.ts";
-import { stagesOf } from "../../plans/vpc/index.ts";
-import { settle } from "../../plans/vpc/settings.ts";
+import { vpcStages } from "../../plans/vpc/index.ts";
+import { resolveSettings } from "../../plans/vpc/settings.ts";
 import { exampleStack, page, ROOT } from "./example.ts";
 
 const TEXT = page("docs/vpc.md");
@@ -60,6 +60,6 @@ test("each code that a gate is said to refuse with is one of the program's", () 
 
 test("the overview of the waits has every stage once, in order", () => {
   const stages = tableUnder("stage").flatMap(({ first }) => codesIn(first));
-  const names = stagesOf(settle(exampleStack("vpc").vpc)).map(({ name }) => name);
+  const names = vpcStages(resolveSettings(exampleStack("vpc").vpc)).map(({ name }) => name);
   expect(stages).toEqual(names);
 });

@@ -3,9 +3,9 @@ import { readFileSync } from "node:fs";
 import * as kubernetes from "@pulumi/kubernetes";
 import type { World } from "../../analysis/world.ts";
 import type { VpcConfig } from "../../config/vpc.ts";
-import { readStackState } from "../../plans/pending.ts";
-import { settle } from "../../plans/vpc/settings.ts";
-import { declareStanding } from "../../plans/vpc/standing.ts";
+import { readStackState } from "../../plans/state.ts";
+import { resolveSettings } from "../../plans/vpc/settings.ts";
+import { declareResources } from "../../plans/vpc/resources.ts";
 import { stage } from "../plans/stages.ts";
 
 export interface Step {
@@ -18,10 +18,10 @@ export interface Step {
 }
 
 const { config, name, returning, world, state } = JSON.parse(readFileSync("step.json", "utf8")) as Step;
-declareStanding(settle(config), null, {
+declareResources(resolveSettings(config), null, {
   stage: stage(name),
   provider: new kubernetes.Provider("cluster", { renderYamlToDirectory: "rendered" }),
-  begun: [],
+  afterRecord: [],
   after: [],
   world,
   returning,

@@ -10,7 +10,7 @@ import { beforeAll, expect, it } from "vitest";
 import { NO_INVENTORY } from "../../analysis/world.ts";
 import { readBalancer } from "../../cluster/aws/balancer-settings.ts";
 import { EXISTING_FINDERS } from "../../cluster/aws/find/existing.ts";
-import { findMade } from "../../cluster/aws/find/index.ts";
+import { findCandidates } from "../../cluster/aws/find/index.ts";
 import { readAws } from "../../cluster/aws/read.ts";
 import { search } from "../../commands/adopt/search.ts";
 import type { VpcConfig } from "../../config/vpc.ts";
@@ -20,7 +20,7 @@ import { Engine, ok, type EngineResult } from "../../lab/engine/index.ts";
 import { importsOnly } from "../../lab/rehearsal/verdicts.ts";
 import { makeOldPlace } from "../../lab/rehearsal/vpc-old-place.ts";
 import { declaredForAdoption } from "../../plans/vpc/declared.ts";
-import { QUIET } from "../../plans/vpc/processes.ts";
+import { SUSPENDED_FOR_DRAIN } from "../../plans/vpc/processes.ts";
 import { awsAccess } from "../../plans/vpc/settings.ts";
 import { onMoto, region } from "../cloud/moto.ts";
 import { afterwards } from "../cluster/cleanup.ts";
@@ -59,7 +59,7 @@ beforeAll(async () => {
   );
   await addForeignSettings(await createCluster());
   const found = await search(await declaredForAdoption(config), {}, (sought) =>
-    findMade(awsAccess({ config }), sought, signal, EXISTING_FINDERS),
+    findCandidates(awsAccess({ config }), sought, signal, EXISTING_FINDERS),
   );
   for (const { create, verdict } of found)
     if (verdict.kind === "there") config.adopt[create.name] = verdict.importId;
@@ -207,7 +207,7 @@ it("tainting and draining a pool keep its settings, and do not suspend again wha
   expect(after).toMatchObject({
     ...before,
     UserData: after.UserData,
-    suspended: [...QUIET, "InstanceRefresh"].sort(),
+    suspended: [...SUSPENDED_FOR_DRAIN, "InstanceRefresh"].sort(),
   });
   expect((await balancer("prod-ingress-migration"))?.attributes).toMatchObject({
     "tcp.idle_timeout.seconds": "4000",

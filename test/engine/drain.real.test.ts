@@ -4,7 +4,7 @@ import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { uncordon } from "../../cluster/actions.ts";
 import { openCluster } from "../../cluster/connect.ts";
-import type { Entry } from "../../commands/runtime/journal.ts";
+import type { EvictionEntry } from "../../commands/runtime/journal.ts";
 import type { Bench } from "../../lab/rehearsal/bench.ts";
 import { upgradeConfig } from "../../lab/rehearsal/upgrade-config.ts";
 import { changes, live, openBench, outFile, said } from "./support.ts";
@@ -182,16 +182,16 @@ describe("drain", () => {
   });
 });
 
-async function journals(): Promise<Entry[][]> {
+async function journals(): Promise<EvictionEntry[][]> {
   const { glob } = await import("node:fs/promises");
-  const found: Entry[][] = [];
+  const found: EvictionEntry[][] = [];
   for await (const file of glob(path.join(outFile(bench, "evidence"), "drain", "evictions-*.jsonl"))) {
     const text = await readFile(file, "utf8");
     found.push(
       text
         .trim()
         .split("\n")
-        .map((line) => JSON.parse(line) as Entry),
+        .map((line) => JSON.parse(line) as EvictionEntry),
     );
   }
   return found;

@@ -15,7 +15,7 @@ import { compareProofs, proofOf, type Proof } from "../../lab/rehearsal/server-p
 import { write } from "../../lab/talos/config.ts";
 import { createKubeProxy, restartKubeProxy, syncKubeProxy } from "../../lab/talos/kube-proxy.ts";
 import { denyApi, stopApi } from "../../lab/talos/outages.ts";
-import { Demands } from "../../plans/server/demands.ts";
+import { Requirements } from "../../plans/server/requirements.ts";
 import type { Settings } from "../../plans/server/settings.ts";
 import { temporaryFolder } from "../commands/context.ts";
 import { ONCE, ServerWalk } from "./server-walk.ts";
@@ -138,7 +138,7 @@ it("image refuses cosign 2", async () => {
 });
 
 it("join refuses until kube-proxy has the new endpoint and has restarted", async () => {
-  const look = () => walk.judge([new Demands(settings).oldAddressUnused()]);
+  const look = () => walk.judge([new Requirements(settings).oldAddressUnused()]);
   await lab.writeNewConfig();
   expect(await walk.gate("join")).toEqual(["ENDPOINT-IN-POD"]);
   await syncKubeProxy(lab.talos.api, settings.endpoints.named);
@@ -162,7 +162,7 @@ it.each([
 ])("join refuses a config with %s", async (_, code, spoil) => {
   const config = readFileSync(lab.place.newConfig, "utf8");
   writeFileSync(lab.place.newConfig, spoil(config));
-  const codes = await walk.judge([new Demands(settings).joinConfig()]);
+  const codes = await walk.judge([new Requirements(settings).joinConfig()]);
   writeFileSync(lab.place.newConfig, config);
   expect(codes).toContain(code);
 });
@@ -215,7 +215,7 @@ it("handover reports a reset that was accepted and never ran, and etcd keeps bot
   await walk.configure({ verify: { ...settings.config.verify, timeoutSeconds: 5 } });
   expect(said(await walk.bench.up("handover"))).toContain("RESET-UNFINISHED");
   expect(await walk.api.find("/api/v1/nodes/small-1")).not.toBeNull();
-  expect(await walk.judge([new Demands(settings).voters(2)])).toEqual([]);
+  expect(await walk.judge([new Requirements(settings).voters(2)])).toEqual([]);
 });
 
 it("handover resumes after a kill, waits for port 50000, and outlasts ten seconds of 403", async () => {

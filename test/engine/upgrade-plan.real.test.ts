@@ -2,7 +2,7 @@
 import { readFile, rm, writeFile } from "node:fs/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse as parseYaml } from "yaml";
-import { checkFolder } from "../../commands/check-artefacts.ts";
+import { artefactFolderFindings } from "../../commands/check-artefacts.ts";
 import { layoutOf } from "../../lab/cluster/layout.ts";
 import { awaitJob } from "../../lab/machine/static-pods.ts";
 import type { Bench } from "../../lab/rehearsal/bench.ts";
@@ -232,25 +232,25 @@ describe("plan upgrade, stage by stage", () => {
   });
 
   it("the artefacts pass their check, and each one broken by hand fails it with a reason", async () => {
-    expect(await checkFolder(bench.options.out)).toEqual([]);
+    expect(await artefactFolderFindings(bench.options.out)).toEqual([]);
     for (const [name, breakIt] of BREAKS) {
       const whole = await read(name);
       await writeFile(outFile(bench, name), breakIt(whole));
-      const findings = await checkFolder(bench.options.out);
+      const findings = await artefactFolderFindings(bench.options.out);
       await writeFile(outFile(bench, name), whole);
       expect(findings.map((finding) => finding.subject.split(" ")[0])).toContain(name);
       // Not only "it changed": the check says what is wrong with it.
       expect(findings.length, name).toBeGreaterThan(1);
     }
     await rm(outFile(bench, "rollout.json"));
-    expect(await checkFolder(bench.options.out)).toContainEqual(
+    expect(await artefactFolderFindings(bench.options.out)).toContainEqual(
       expect.objectContaining({ subject: "rollout.json", message: "does not exist" }),
     );
     const up = await bench.up("uncordon");
     expect(up.code, said(up)).toBe(0);
     const forward = await bench.up("plan");
     expect(forward.code, said(forward)).toBe(0);
-    expect(await checkFolder(bench.options.out)).toEqual([]);
+    expect(await artefactFolderFindings(bench.options.out)).toEqual([]);
   });
 
   it("snapshot: taken, verified, restored once", async () => {

@@ -61,7 +61,7 @@ describe("what the AWS CLI prints", () => {
       "filling",
       "going",
     ]);
-    expect(world.aws?.securityGroups[0]?.admits).toEqual([
+    expect(world.aws?.securityGroups[0]?.allows).toEqual([
       { range: "10.0.0.0/8", protocol: "tcp", ports: [6443, 6443] },
       { range: "pl-1", protocol: "-1", ports: null },
     ]);

@@ -28,7 +28,7 @@ describe("Pulumi's files", () => {
         name: "ingress",
         op: "delete",
         inputs: { name: "ingress" },
-        was: { name: "ingress" },
+        oldInputs: { name: "ingress" },
         dependencies: [],
       },
     ]);

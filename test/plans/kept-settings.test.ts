@@ -11,7 +11,7 @@ import type { Declaration } from "../../plans/plan.ts";
 import { declareRecords } from "../../plans/server/records.ts";
 import { Settings } from "../../plans/server/settings.ts";
 import { adoptedNames } from "../../plans/vpc/control-plane/names.ts";
-import { QUIET } from "../../plans/vpc/processes.ts";
+import { SUSPENDED_FOR_DRAIN } from "../../plans/vpc/processes.ts";
 import { account, group } from "../analysis/vpc/aws.ts";
 import { declare, type Declared } from "../components/mocks.ts";
 import { resource } from "../components/samples.ts";
@@ -154,7 +154,10 @@ const at = (stage: string, recorded: Record<string, Tree>, groups: GroupFacts[] 
 it("the drain adds its suspended processes to those of others", async () => {
   const suspended = { suspendedProcesses: ["HealthCheck", "AZRebalance"] };
   const declared = await at("drain", { [OLD]: suspended, [NEW]: suspended });
-  expect(resource(declared, OLD).inputs["suspendedProcesses"]).toEqual([...QUIET, "HealthCheck"]);
+  expect(resource(declared, OLD).inputs["suspendedProcesses"]).toEqual([
+    ...SUSPENDED_FOR_DRAIN,
+    "HealthCheck",
+  ]);
   expect(resource(declared, OLD).ignoreChanges).not.toContain("suspendedProcesses");
   expect(resource(declared, NEW).inputs["suspendedProcesses"]).toEqual(["HealthCheck"]);
 });

@@ -6,7 +6,7 @@ import { COMMANDS, traitsOf } from "../../commands/registry.ts";
 import type { ServerConfig } from "../../config/server.ts";
 import { parseStackConfig } from "../../config/stack.ts";
 import type { StageFrame } from "../../plans/frame.ts";
-import { Demands } from "../../plans/server/demands.ts";
+import { Requirements } from "../../plans/server/requirements.ts";
 import { declareRecords } from "../../plans/server/records.ts";
 import { serverPlan, serverStages } from "../../plans/server/index.ts";
 import { Settings } from "../../plans/server/settings.ts";
@@ -139,11 +139,13 @@ describe("the stages", () => {
       { name: "small-1", learner: false, started: true, healthy: true },
       { name: settings.new.address, learner: true, started: false, healthy: false },
     ];
-    expect(judge({ inventory: inventory(), etcd: [], members }, new Demands(settings).mayJoin())).toEqual([]);
+    expect(
+      judge({ inventory: inventory(), etcd: [], members }, new Requirements(settings).mayJoin()),
+    ).toEqual([]);
   });
 
   it("refuse a release whose talosctl does not print etcd's version", () => {
-    const old = new Demands(new Settings({ ...config, talos: { ...config.talos, version: "v1.10.9" } }));
+    const old = new Requirements(new Settings({ ...config, talos: { ...config.talos, version: "v1.10.9" } }));
     const world = { inventory: inventory(), talos: { client: "v1.10.9", machines: [] } };
     expect(judge(world, old.talosVersion([]))).toMatchObject([{ code: "TALOS-TOO-OLD" }]);
   });

@@ -5,13 +5,13 @@
 import fc from "fast-check";
 import { beforeEach, describe, expect, it } from "vitest";
 import type { StageRecord } from "../../analysis/documents/record.ts";
-import { nextRecord, positionOf, type OwnOutputs } from "../../plans/position.ts";
+import { nextRecord, positionOf, type LastOutputs } from "../../plans/position.ts";
 import type { Stage } from "../../plans/stage.ts";
 import { decide, type Transition } from "../../plans/transition.ts";
 import { stage } from "./stages.ts";
 
 interface World {
-  readonly own: OwnOutputs;
+  readonly own: LastOutputs;
   readonly record: StageRecord | null;
   /** What really stands on the cluster, fully or in part: indexes of stages. */
   readonly touched: ReadonlySet<number>;

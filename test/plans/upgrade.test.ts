@@ -5,19 +5,19 @@ import { CONDITIONS } from "../../analysis/conditions/index.ts";
 import type { Finding } from "../../analysis/finding.ts";
 import type { CarriedFacts } from "../../plans/facts.ts";
 import type { Stage } from "../../plans/stage.ts";
-import { settle } from "../../plans/upgrade/settings.ts";
+import { resolveSettings } from "../../plans/upgrade/settings.ts";
 import { upgradeStages } from "../../plans/upgrade/index.ts";
 import { stageLabels } from "../../plans/upgrade/stages/plan.ts";
 import { config, facts, lab } from "./settings.ts";
 
 function settings(more: Readonly<Record<string, unknown>> = {}, live: CarriedFacts = lab) {
-  const settled = settle(config(more), live);
+  const settled = resolveSettings(config(more), live);
   if (!settled.ok) throw new Error(settled.problems.map((one) => one.message).join("; "));
   return settled.settings;
 }
 
 function problems(more: Readonly<Record<string, unknown>>, live: CarriedFacts = lab): readonly Finding[] {
-  const settled = settle(config(more), live);
+  const settled = resolveSettings(config(more), live);
   return settled.ok ? [] : settled.problems;
 }
 

@@ -3,8 +3,8 @@ import * as kubernetes from "@pulumi/kubernetes";
 import type { World } from "../../analysis/world.ts";
 import type { VpcConfig } from "../../config/vpc.ts";
 import type { Declaration } from "../../plans/plan.ts";
-import { settle } from "../../plans/vpc/settings.ts";
-import { declareStanding } from "../../plans/vpc/standing.ts";
+import { resolveSettings } from "../../plans/vpc/settings.ts";
+import { declareResources } from "../../plans/vpc/resources.ts";
 import { inventory } from "../analysis/facts.ts";
 import { declare, type Declared } from "../components/mocks.ts";
 import { stage } from "./stages.ts";
@@ -23,10 +23,10 @@ export async function standingAt(
   { world = { inventory: inventory({}) }, recorded, returning = false, after = () => [] }: At = {},
 ): Promise<readonly Declared[]> {
   const { declared } = await declare(() =>
-    declareStanding(settle(config), null, {
+    declareResources(resolveSettings(config), null, {
       stage: stage(name),
       provider: new kubernetes.Provider("cluster"),
-      begun: [],
+      afterRecord: [],
       after: after(),
       world,
       recorded,

@@ -4,8 +4,8 @@ import type { ExistingBalancer } from "../../analysis/adoption/balancer.ts";
 import { judge } from "../../analysis/conditions/index.ts";
 import { NO_INVENTORY } from "../../analysis/world.ts";
 import { adoptedNames } from "../../plans/vpc/control-plane/names.ts";
-import { stagesOf } from "../../plans/vpc/index.ts";
-import { settle } from "../../plans/vpc/settings.ts";
+import { vpcStages } from "../../plans/vpc/index.ts";
+import { resolveSettings } from "../../plans/vpc/settings.ts";
 import { account, group } from "../analysis/vpc/aws.ts";
 import { resource } from "../components/samples.ts";
 import { changed, judged, type Tree } from "../config/vpc-sample.ts";
@@ -63,7 +63,7 @@ it.each<[string, Partial<ExistingBalancer>, Tree, string]>([
   ["final-shared", guarded, {}, "warn BALANCER-PROTECTED"],
   ["final-retire", guarded, {}, "refuse BALANCER-PROTECTED"],
 ])("at %s, a load balancer with %j and the config %j: '%s'", async (stage, old, changes, expected) => {
-  const settings = settle(config({ finish: {}, ...changes }));
+  const settings = resolveSettings(config({ finish: {}, ...changes }));
   const balancer = (name: string) =>
     Promise.resolve({ arn: "arn", name, protocol: "TCP", otherPorts: [], attributes: {}, ...old });
   const adopted = new Set(adoptedNames(movingWith()).map(({ urn }) => urn));
@@ -82,7 +82,7 @@ it.each([
     inventory: NO_INVENTORY,
     aws: account({ groups: [group(name, ["i-1"], { suspended: [process] })] }),
   };
-  const stages = stagesOf(settle(config({ finish: {} })));
+  const stages = vpcStages(resolveSettings(config({ finish: {} })));
   const reported = stages.flatMap((stage) =>
     stage.gate
       .flatMap((one) => judge(world, one))
@@ -96,13 +96,13 @@ it.each([
   ["", ["warn baseline", "refuse drain"]],
   ["-migration", ["refuse final-drain"]],
 ])("only a foreign target group blocks the drain of groups with suffix '%s'", (suffix, expected) => {
-  const settings = settle(config({ finish: {} }));
+  const settings = resolveSettings(config({ finish: {} }));
   const arn = (name: string) =>
     `arn:aws:elasticloadbalancing:eu-central-1:123456789012:targetgroup/${name}/0a`;
   const own = Object.values(settings.fleets).map(({ targetGroup }) => targetGroup);
   const name = `prod-edge-eu-central-1a-on-demand${suffix}`;
   const groups = [group(name, ["i-1"], { targetGroupArns: [...own, "mail"].map(arn) })];
-  const reported = stagesOf(settings).flatMap((stage) =>
+  const reported = vpcStages(settings).flatMap((stage) =>
     stage.gate
       .flatMap((one) => judge({ inventory: NO_INVENTORY, aws: account({ groups }) }, one))
       .filter(({ code }) => code === "GROUP-FOREIGN-TARGETS")

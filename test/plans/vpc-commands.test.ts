@@ -1,7 +1,7 @@
 /** What the stages of plan `vpc` hand to their commands: the commands take it, and nothing of the config is lost. */
 import { describe, expect, test } from "vitest";
 import { COMMANDS } from "../../commands/registry.ts";
-import { settle } from "../../plans/vpc/settings.ts";
+import { resolveSettings } from "../../plans/vpc/settings.ts";
 import { VPC_STAGES } from "../../plans/vpc/order.ts";
 import { inventory } from "../analysis/facts.ts";
 import { exampleStack } from "../docs/example.ts";
@@ -9,7 +9,7 @@ import { commandsOf } from "./vpc-kit.ts";
 
 const { vpc } = exampleStack("vpc");
 const acknowledge = ["shop/debug-shell"];
-const settings = settle({ ...vpc, drain: { ...vpc.drain, acknowledge } });
+const settings = resolveSettings({ ...vpc, drain: { ...vpc.drain, acknowledge } });
 const world = { inventory: inventory({}) };
 
 const all = VPC_STAGES.flatMap((stage) =>

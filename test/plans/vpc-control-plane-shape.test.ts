@@ -3,10 +3,10 @@ import { describe, expect, it } from "vitest";
 import { moveSettingsOf } from "../../plans/vpc/control-plane/settings.ts";
 import { controlPlaneAt, type ControlPlaneShape } from "../../plans/vpc/control-plane/shape.ts";
 import { StageOrder } from "../../plans/vpc/order.ts";
-import { settle } from "../../plans/vpc/settings.ts";
+import { resolveSettings } from "../../plans/vpc/settings.ts";
 import { moving, sampleConfig } from "../config/vpc-sample.ts";
 
-const settings = settle(sampleConfig(moving({ finish: {} })));
+const settings = resolveSettings(sampleConfig(moving({ finish: {} })));
 const order = new StageOrder(settings.config);
 const members = moveSettingsOf(settings)?.members ?? [];
 

@@ -6,10 +6,10 @@ import type { World } from "../../analysis/world.ts";
 import { COMMANDS } from "../../commands/registry.ts";
 import { adoptedNames } from "../../plans/vpc/control-plane/names.ts";
 import { declaredForAdoption } from "../../plans/vpc/declared.ts";
-import { stagesOf } from "../../plans/vpc/index.ts";
+import { vpcStages } from "../../plans/vpc/index.ts";
 import { StageOrder, VPC_STAGES } from "../../plans/vpc/order.ts";
-import { settle } from "../../plans/vpc/settings.ts";
-import type { Find } from "../../plans/vpc/strangers.ts";
+import { resolveSettings } from "../../plans/vpc/settings.ts";
+import type { Find } from "../../plans/vpc/name-conflicts.ts";
 import { inventory } from "../analysis/facts.ts";
 import { account, instance, worker } from "../analysis/vpc/aws.ts";
 import type { Declared } from "../components/mocks.ts";
@@ -20,7 +20,7 @@ import { standingAt, type At } from "./vpc-at.ts";
 import { commandsOf, stageOf, STEPS } from "./vpc-kit.ts";
 
 const sample = movingWith();
-const stages = stagesOf(sample.settings).slice(VPC_STAGES.length);
+const stages = vpcStages(sample.settings).slice(VPC_STAGES.length);
 const GROUP = "sg-0123456789abcdef0";
 
 /** Member a runs in the new VPC. */
@@ -249,7 +249,9 @@ describe("what serves", () => {
         new Map(things.map(({ urn }) => [urn, [{ id: "x", importId: "x", tags: {}, unique: true }]])),
       );
     const judge = async (changes: Tree, known: readonly string[]) =>
-      (await stageOf(settle(config(changes)), "control-plane", { find }).conflicts?.(new Set(known))) ?? [];
+      (await stageOf(resolveSettings(config(changes)), "control-plane", { find }).conflicts?.(
+        new Set(known),
+      )) ?? [];
     expect(await judge({ adopt: ids }, [])).toEqual([]);
     expect(await judge({}, Object.keys(ids))).toEqual([]);
     const { "control-plane-member-a-group": _, ...others } = ids;
@@ -333,5 +335,5 @@ it("every stage of the control plane has its text, in the plan's order", () => {
 
 it("the shapes follow the same order as the stages", () => {
   const whole = config({ finish: {} });
-  expect(new StageOrder(whole).names).toEqual(stagesOf(settle(whole)).map(({ name }) => name));
+  expect(new StageOrder(whole).names).toEqual(vpcStages(resolveSettings(whole)).map(({ name }) => name));
 });

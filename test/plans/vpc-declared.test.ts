@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import { referencesIn } from "../../analysis/adoption/declared.ts";
 import { EXISTING_FINDERS } from "../../cluster/aws/find/existing.ts";
-import { settle } from "../../plans/vpc/settings.ts";
+import { resolveSettings } from "../../plans/vpc/settings.ts";
 import { declaredForAdoption } from "../../plans/vpc/declared.ts";
 import { namedAtBaseline } from "../../plans/vpc/names.ts";
 import { sampleConfig } from "../config/vpc-sample.ts";
@@ -29,7 +29,7 @@ it("is whole: nothing refers to what is not there, and each type can be found in
 
 it("has each name that a preview looks for in AWS before anything is made, and that name there", async () => {
   const declared = new Map((await declaredForAdoption(config)).map((one) => [one.name, one]));
-  const named = namedAtBaseline(settle(config));
+  const named = namedAtBaseline(resolveSettings(config));
   for (const { urn, type, inputs } of named) {
     const one = declared.get(urn);
     expect(one?.type, urn).toBe(type);

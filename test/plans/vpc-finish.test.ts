@@ -4,9 +4,9 @@ import { judge } from "../../analysis/conditions/index.ts";
 import type { World } from "../../analysis/world.ts";
 import { COMMANDS } from "../../commands/registry.ts";
 import { FINISH_STAGES } from "../../plans/vpc/order.ts";
-import { stagesOf } from "../../plans/vpc/index.ts";
-import { groupNames, settle } from "../../plans/vpc/settings.ts";
-import type { Find } from "../../plans/vpc/strangers.ts";
+import { vpcStages } from "../../plans/vpc/index.ts";
+import { groupNames, resolveSettings } from "../../plans/vpc/settings.ts";
+import type { Find } from "../../plans/vpc/name-conflicts.ts";
 import { inventory, workload } from "../analysis/facts.ts";
 import { account, balancer, group, instance, movable, targetGroup, worker } from "../analysis/vpc/aws.ts";
 import type { Declared } from "../components/mocks.ts";
@@ -154,7 +154,9 @@ describe("while both fleets are there", () => {
 
 /** Commands of a stage, forward and back. */
 function commandsAt(stage: string, evict: boolean) {
-  const settings = settle(config({ "finish.evict": evict, "drain.acknowledge": ["shop/debug-shell"] }));
+  const settings = resolveSettings(
+    config({ "finish.evict": evict, "drain.acknowledge": ["shop/debug-shell"] }),
+  );
   return commandsOf(settings, { inventory: inventory({}) }, stage);
 }
 
@@ -192,7 +194,7 @@ it("ingress pods move before the drain, which evicts only where the config says 
 });
 
 describe("workers that are left to empty over time", () => {
-  const settings = settle(config());
+  const settings = resolveSettings(config());
   const [leaving = ""] = groupNames(settings.fleets.migration);
   const [staying = ""] = groupNames(settings.fleets.final);
   const taints = [{ key: "migration", value: "migration", effect: "NoSchedule" }];
@@ -238,8 +240,8 @@ describe("workers that are left to empty over time", () => {
 });
 
 it("on the way back to 'retired' the old load balancer is gone, though one of its name stands in the new VPC", () => {
-  const settings = settle(config());
-  const check = stagesOf(settings).find(({ name }) => name === "retired")?.check ?? [];
+  const settings = resolveSettings(config());
+  const check = vpcStages(settings).find(({ name }) => name === "retired")?.check ?? [];
   const codes = (vpcId: string): string[] => {
     const aws = account({
       loadBalancers: [balancer("prod-ingress", { vpcId })],
@@ -266,7 +268,7 @@ describe("names that the old workers had", () => {
         ),
       );
   const judged = async (stage: string, known: readonly string[], find: Find) =>
-    (await stageOf(settle(config()), stage, { find }).conflicts?.(new Set(known))) ?? [];
+    (await stageOf(resolveSettings(config()), stage, { find }).conflicts?.(new Set(known))) ?? [];
 
   it("are refused before anything is made, where somebody has used them since", async () => {
     const found = await judged("final-shared", [], has("workers-load-balancer"));

@@ -3,7 +3,7 @@ import type { World } from "../../analysis/world.ts";
 import type { StageFrame } from "../../plans/frame.ts";
 import type { Stage } from "../../plans/stage.ts";
 import type { Lookups } from "../../plans/vpc/conflicts.ts";
-import { stagesOf } from "../../plans/vpc/index.ts";
+import { vpcStages } from "../../plans/vpc/index.ts";
 import type { Settings } from "../../plans/vpc/settings.ts";
 
 const EMPTY_ACCOUNT: Lookups = {
@@ -13,7 +13,7 @@ const EMPTY_ACCOUNT: Lookups = {
 };
 
 export function stageOf(settings: Settings, name: string, lookups: Partial<Lookups> = {}): Stage {
-  const found = stagesOf(settings, { ...EMPTY_ACCOUNT, ...lookups }).find((stage) => stage.name === name);
+  const found = vpcStages(settings, { ...EMPTY_ACCOUNT, ...lookups }).find((stage) => stage.name === name);
   if (found === undefined) throw new Error(`no stage ${name}`);
   return found;
 }

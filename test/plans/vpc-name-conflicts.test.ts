@@ -1,8 +1,8 @@
 /** Before `baseline` makes anything: what AWS has already is refused, unless the config or the stack knows it. */
 import { expect, it } from "vitest";
 import type { Candidate } from "../../analysis/recovery/verdict.ts";
-import { settle } from "../../plans/vpc/settings.ts";
-import { strangerFindings, type Find } from "../../plans/vpc/strangers.ts";
+import { resolveSettings } from "../../plans/vpc/settings.ts";
+import { unadoptedWorkerFindings, type Find } from "../../plans/vpc/name-conflicts.ts";
 import { sampleConfig, type Tree } from "../config/vpc-sample.ts";
 
 const VPC = "network-old-vpc";
@@ -12,7 +12,7 @@ const has =
   (things) =>
     Promise.resolve(new Map(things.map(({ urn }) => [urn, (ids[urn] ?? []).map(thing)])));
 const judge = (changes: Tree, known: readonly string[], find: Find) =>
-  strangerFindings(settle(sampleConfig(changes)), new Set(known), "prod", find);
+  unadoptedWorkerFindings(resolveSettings(sampleConfig(changes)), new Set(known), "prod", find);
 
 it("an account that has none of it is free: all is made anew, as in a lab", async () => {
   expect(await judge({}, [], has({}))).toEqual([]);

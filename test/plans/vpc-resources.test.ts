@@ -5,9 +5,9 @@ import { describe, expect, it } from "vitest";
 import { blocks } from "../../analysis/finding.ts";
 import { nameFindings, type NameKind } from "../../analysis/vpc/names.ts";
 import type { VpcConfig } from "../../config/vpc.ts";
-import { settle } from "../../plans/vpc/settings.ts";
+import { resolveSettings } from "../../plans/vpc/settings.ts";
 import type { VpcStage } from "../../plans/vpc/order.ts";
-import { declareStanding } from "../../plans/vpc/standing.ts";
+import { declareResources } from "../../plans/vpc/resources.ts";
 import { inventory } from "../analysis/facts.ts";
 import { declare, type Declared } from "../components/mocks.ts";
 import { changed, judged, sampleConfig } from "../config/vpc-sample.ts";
@@ -181,10 +181,10 @@ it("nothing but the traffic policy waits for the commands that prepare a stage",
       (name) => new kubernetes.core.v1.ConfigMap(name, {}, { provider }),
     );
     if (record === undefined || prepared === undefined) throw new Error("nothing was made");
-    return declareStanding(settle(sampleConfig()), null, {
+    return declareResources(resolveSettings(sampleConfig()), null, {
       stage: stage("traffic-local"),
       provider,
-      begun: [record],
+      afterRecord: [record],
       after: [record, prepared],
       world: { inventory: inventory({}) },
       returning: false,

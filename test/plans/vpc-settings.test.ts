@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
-import { groupNames, settle } from "../../plans/vpc/settings.ts";
+import { groupNames, resolveSettings } from "../../plans/vpc/settings.ts";
 import { sampleConfig } from "../config/vpc-sample.ts";
 
 it("what exists keeps its names, what is made beside it has them with the suffix", () => {
-  const { old: before, migration: after, final } = settle(sampleConfig({ suffix: "-2" })).fleets;
+  const { old: before, migration: after, final } = resolveSettings(sampleConfig({ suffix: "-2" })).fleets;
   expect(before).toMatchObject({
     suffix: "",
     securityGroup: "prod-workers",

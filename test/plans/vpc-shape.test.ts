@@ -1,6 +1,6 @@
 /** What stands at each stage of plan `vpc`: the hazards of a wrong order, as properties of neighbouring shapes. */
 import { describe, expect, it } from "vitest";
-import { placeOf } from "../../analysis/vpc/groups.ts";
+import { sideOfFleet } from "../../analysis/vpc/groups.ts";
 import type { VpcConfig } from "../../config/vpc.ts";
 import { StageOrder } from "../../plans/vpc/order.ts";
 import { shapeAt, type Shape } from "../../plans/vpc/shape.ts";
@@ -37,7 +37,7 @@ describe.each(plans)("plan with %s", (_, asked) => {
     );
 
     it.each(shapes)("$stage: what workers share is in a network, and pools stand on it", ({ shape }) => {
-      for (const fleet of shape.shared) expect(shape.networks).toContain(placeOf(fleet));
+      for (const fleet of shape.shared) expect(shape.networks).toContain(sideOfFleet(fleet));
       for (const fleet of shape.pools) expect(shape.shared).toContain(fleet);
     });
 
@@ -45,14 +45,14 @@ describe.each(plans)("plan with %s", (_, asked) => {
       for (const fleet of shape.pools)
         for (const balancer of shape.targetOf[fleet]) {
           expect(shape.shared).toContain(balancer);
-          expect(placeOf(balancer)).toBe(placeOf(fleet));
+          expect(sideOfFleet(balancer)).toBe(sideOfFleet(fleet));
         }
     });
 
     it.each(shapes)("$stage: an ingress pod on whatever worker is reached", ({ shape }) => {
       // Any node forwards to any pod; or each node of the VPC, where they all are by then, is a target.
       if (shape.trafficPolicy === "Cluster") return;
-      for (const fleet of shape.pools.filter((one) => placeOf(one) === placeOf(shape.serving)))
+      for (const fleet of shape.pools.filter((one) => sideOfFleet(one) === sideOfFleet(shape.serving)))
         expect(shape.targetOf[fleet]).toContain(shape.serving);
     });
 

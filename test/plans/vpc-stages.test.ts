@@ -2,13 +2,13 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { vpcPlan } from "../../plans/vpc/index.ts";
-import { settle } from "../../plans/vpc/settings.ts";
+import { resolveSettings } from "../../plans/vpc/settings.ts";
 import type { VpcStage } from "../../plans/vpc/order.ts";
 import { moving, sampleConfig, type Tree } from "../config/vpc-sample.ts";
 import { stageOf } from "./vpc-kit.ts";
 
 function stage(name: VpcStage, changes: Tree = {}) {
-  const found = stageOf(settle(sampleConfig(changes)), name);
+  const found = stageOf(resolveSettings(sampleConfig(changes)), name);
   return { ...found, told: found.sideEffects.join("\n") };
 }
 

@@ -2,8 +2,8 @@
 import { expect, it } from "vitest";
 import { judge } from "../../analysis/conditions/index.ts";
 import type { VolumeFacts } from "../../analysis/inventory.ts";
-import { settle } from "../../plans/vpc/settings.ts";
-import { stagesOf } from "../../plans/vpc/index.ts";
+import { resolveSettings } from "../../plans/vpc/settings.ts";
+import { vpcStages } from "../../plans/vpc/index.ts";
 import { inventory } from "../analysis/facts.ts";
 import { account, instance, movable, worker } from "../analysis/vpc/aws.ts";
 import { sampleConfig, type Tree } from "../config/vpc-sample.ts";
@@ -40,7 +40,8 @@ it.each<readonly [string, Tree, string[]]>([
     ["VOLUME-ZONE refuse"],
   ],
 ])("where the new place %s", (_, changes, found) => {
-  const gate = stagesOf(settle(sampleConfig(changes))).find(({ name }) => name === "network")?.gate ?? [];
+  const gate =
+    vpcStages(resolveSettings(sampleConfig(changes))).find(({ name }) => name === "network")?.gate ?? [];
   const findings = gate
     .filter(({ condition }) => condition === "volume-zones")
     .map((requirement) => judge(world, requirement));

@@ -71,10 +71,10 @@ describe("the packs", () => {
 });
 
 describe("what policies say of commands", () => {
-  test.each(Object.entries(COMMANDS))("the traits of %s are consistent", (name, { endsNodes }) => {
+  test.each(Object.entries(COMMANDS))("the traits of %s are consistent", (name, { removesNodes }) => {
     const { effect, irreversibleIf, drains } = traitsOf(name);
     if (drains !== undefined) expect(["changes", "irreversible"]).toContain(effect);
-    if (endsNodes === true) expect(effect === "irreversible" || irreversibleIf !== undefined).toBe(true);
+    if (removesNodes === true) expect(effect === "irreversible" || irreversibleIf !== undefined).toBe(true);
   });
 });
 

@@ -1,7 +1,7 @@
 /** Plan `upgrade` from its first stage to its last, one `up` each, with the API away as long as under real kubeadm. */
 import { readFile } from "node:fs/promises";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { checkFolder } from "../../commands/check-artefacts.ts";
+import { artefactFolderFindings } from "../../commands/check-artefacts.ts";
 import { layoutOf, logOf } from "../../lab/cluster/layout.ts";
 import type { Bench } from "../../lab/rehearsal/bench.ts";
 import { checkPermissions } from "../../lab/rehearsal/permissions.ts";
@@ -36,7 +36,7 @@ it("upgrades every node by one minor, through the API server's outages and denia
   expect(nodes).toMatchObject(Array(3).fill({ kubeletVersion: target, ready: true, unschedulable: false }));
   expect(workloads).toContainEqual(expect.objectContaining({ name: "web", readyReplicas: 3 }));
   expect((await record(bench))?.stage).toBe(STAGES.at(-1));
-  expect(await checkFolder(bench.options.out)).toEqual([]);
+  expect(await artefactFolderFindings(bench.options.out)).toEqual([]);
 
   const log = await readFile(logOf(layoutOf(bench.lab.dir), "machine-lab-node-0"), "utf8");
   const [etcd, apiserver, afterKubelet] = [...log.matchAll(/(?:etcd|apiserver) was away for (\d+) ms/g)].map(

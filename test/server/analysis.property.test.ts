@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { expect, it } from "vitest";
 import { blocks } from "../../analysis/finding.ts";
 import { capacityFindings } from "../../analysis/server/capacity.ts";
-import { placeIssuer } from "../../analysis/server/issuers.ts";
+import { withIssuer } from "../../analysis/server/issuers.ts";
 import { joinConfigFindings } from "../../analysis/server/machine-config.ts";
 import { checksumList, compareManifests, isSame, readManifest } from "../../analysis/server/manifest.ts";
 import { listedChecksum } from "../../analysis/server/checksums.ts";
@@ -83,7 +83,7 @@ it("an issuer comes to its place, and drops none but where it is to be the only 
   const places = fc.constantFrom("first", "last", "only");
   fc.assert(
     fc.property(names, names, fc.webUrl(), places, (issuers, audiences, issuer, place) => {
-      const next = placeIssuer({ issuers, audiences }, issuer, place);
+      const next = withIssuer({ issuers, audiences }, issuer, place);
       expect(next.issuers.at(place === "last" ? -1 : 0)).toBe(issuer);
       expect(new Set(next.issuers).size).toBe(next.issuers.length);
       expect(next.audiences).toContain(issuer);
@@ -92,7 +92,7 @@ it("an issuer comes to its place, and drops none but where it is to be the only 
         expect(next.issuers).toEqual(expect.arrayContaining(issuers));
         expect(next.audiences).toEqual(expect.arrayContaining(audiences));
       }
-      expect(placeIssuer(next, issuer, place)).toEqual(next);
+      expect(withIssuer(next, issuer, place)).toEqual(next);
     }),
   );
 });

@@ -44,7 +44,7 @@ async function worker(
     { config: "", controlPlanes: [], workers: [] },
     { signal: new AbortController().signal },
   );
-  vi.spyOn(tool, "look").mockImplementation((command) => {
+  vi.spyOn(tool, "read").mockImplementation((command) => {
     const answer = answers[command.join(" ")];
     if (answer === undefined) throw new Error(`unexpected: talosctl ${command.join(" ")}`);
     return Promise.resolve(answer);

@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
-import { readCandidate } from "../../cluster/talos/talosctl.ts";
+import { readNewMachineConfig } from "../../cluster/talos/talosctl.ts";
 import { ensure } from "../../toolchain/index.ts";
 import { withCleanup } from "../cluster/cleanup.ts";
 import { temporaryFolder } from "../commands/context.ts";
@@ -43,7 +43,7 @@ function saved(text: string): string {
   writeFileSync(file, text);
   return file;
 }
-const read = (text: string) => readCandidate(saved(text), new AbortController().signal);
+const read = (text: string) => readNewMachineConfig(saved(text), new AbortController().signal);
 
 it.each(["controlplane", "worker"])("reads a generated config of a %s", async (type) => {
   const config = await read(generate(type));

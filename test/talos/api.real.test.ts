@@ -5,7 +5,7 @@ import path from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
 import { parse, parseDocument, stringify } from "yaml";
-import { issuerArgs, placeIssuer, type IssuerPlace } from "../../analysis/server/issuers.ts";
+import { issuerArgs, withIssuer, type IssuerPosition } from "../../analysis/server/issuers.ts";
 import { issuerOf } from "../../cluster/talos/tokens.ts";
 import { Talosctl } from "../../cluster/talos/talosctl.ts";
 import { field, text } from "../../lab/cluster/api.ts";
@@ -107,15 +107,12 @@ it("accepts a token of the former issuer during an overlap, and refuses it after
       "token",
     ) ?? "";
   const token = await newToken();
-  const acceptedWith = async (place: IssuerPlace): Promise<boolean> => {
+  const acceptedWith = async (place: IssuerPosition): Promise<boolean> => {
     // talosctl before 1.13 cannot parse lists of arguments, but `apply-config` sends a file unparsed.
     const config = parseDocument(
       await talos.run(["get", "mc", "v1alpha1", "--output=jsonpath={.spec}"], controlPlane),
     );
-    config.setIn(
-      ["cluster", "apiServer", "extraArgs"],
-      issuerArgs(placeIssuer(machine.config, NAMED, place)),
-    );
+    config.setIn(["cluster", "apiServer", "extraArgs"], issuerArgs(withIssuer(machine.config, NAMED, place)));
     const file = path.join(dir, "issuers.yaml");
     await writeFile(file, String(config));
     await talos.run(["apply-config", `--file=${file}`, "--mode=no-reboot"], controlPlane);

@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import { parseDocument } from "yaml";
-import { issuerArgs, placeIssuer } from "../../analysis/server/issuers.ts";
+import { issuerArgs, withIssuer } from "../../analysis/server/issuers.ts";
 import { parseMachineConfig } from "../../cluster/talos/machine-config.ts";
 import { ConfigMemory } from "../../lab/talos/config-memory.ts";
 import { diffOf, generateConfig, readConfig } from "../../lab/talos/config.ts";
@@ -29,7 +29,7 @@ test("the endpoint is issuer and audience until extraArgs say otherwise", () => 
   });
   expect(readConfig(config.replace(OLD, NEW)).issuers).toEqual([NEW]);
   const both = parseDocument(config);
-  both.setIn(["cluster", "apiServer", "extraArgs"], issuerArgs(placeIssuer(first, NEW, "first")));
+  both.setIn(["cluster", "apiServer", "extraArgs"], issuerArgs(withIssuer(first, NEW, "first")));
   expect(readConfig(String(both))).toMatchObject({ issuers: [NEW, OLD], audiences: [NEW, OLD] });
 });
 

@@ -8,12 +8,12 @@ import { applicationOf } from "../../server/applications.ts";
 import { encryptionFindings } from "../../server/encryption.ts";
 import {
   claimFindings,
-  concerned,
-  forgottenFindings,
+  volumesToRetain,
+  unlistedVolumeFindings,
   retainFindings,
-  roomFindings,
-  strangersOf,
-  unplacedFindings,
+  diskSpaceFindings,
+  otherUsersOf,
+  hostPathFindings,
   volumeOf,
   volumesOnlyOn,
   wipedFindings,
@@ -34,7 +34,7 @@ export const volumesRetained = condition(
   z.strictObject({ nodes: Names, claims: Claims }),
   ({ inventory }, { nodes, claims }) => {
     requireStorage(inventory);
-    return retainFindings(concerned(inventory, claims, nodes));
+    return retainFindings(volumesToRetain(inventory, claims, nodes));
   },
 );
 
@@ -50,8 +50,8 @@ export const volumesListed = condition(
     requireStorage(inventory);
     return [
       ...(moving ? [] : claimFindings(inventory, claims)),
-      ...forgottenFindings(inventory, nodes, claims),
-      ...unplacedFindings(inventory),
+      ...unlistedVolumeFindings(inventory, nodes, claims),
+      ...hostPathFindings(inventory),
     ];
   },
 );
@@ -62,7 +62,7 @@ export const volumesFit = condition(
   ({ inventory }, { claims, bytes, subject }) => {
     requireStorage(inventory);
     const volumes = claims.flatMap((claim) => volumeOf(inventory, claim) ?? []);
-    return roomFindings(volumes, bytes, subject);
+    return diskSpaceFindings(volumes, bytes, subject);
   },
 );
 
@@ -80,7 +80,7 @@ export const claimsFree = condition(
     const owners = new Owners(inventory.workloads);
     return volumes.flatMap(({ claim, application }) => {
       const isOwn = (pod: PodFacts): boolean => applicationOf(pod, owners) === application;
-      return strangersOf(inventory.pods, claim, isOwn).map((pod) =>
+      return otherUsersOf(inventory.pods, claim, isOwn).map((pod) =>
         CLAIM_USED(
           `PersistentVolumeClaim ${claim}`,
           `is also used by pod ${pod.namespace}/${pod.name}, which does not belong to ${application}`,

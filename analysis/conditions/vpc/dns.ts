@@ -4,13 +4,13 @@ import type { AwsFacts, DnsAnswer, RecordFacts } from "../../aws.ts";
 import { defineRule, type Finding } from "../../finding.ts";
 import { plainName } from "../../support/hosts.ts";
 import {
-  answerLeadsTo,
+  answerPointsTo,
   DnsTarget,
-  leadOf,
+  resolveTarget,
   missingText,
-  recordLeadsTo,
+  recordPointsTo,
   recordsOf,
-  type Lead,
+  type ResolvedTarget,
 } from "../../vpc/dns-target.ts";
 import { condition } from "../condition.ts";
 
@@ -69,9 +69,9 @@ export const recordsPointTo = condition(
   }),
   ({ aws, dns }, { zoneId, names, target, orTo }) => {
     const wanted = [target, ...(orTo === undefined ? [] : [orTo])];
-    const absent = wanted.filter((one) => leadOf(one, aws) === null);
+    const absent = wanted.filter((one) => resolveTarget(one, aws) === null);
     if (absent.length > 0) return absent.map((one) => BALANCER_ABSENT(missingText(one), "does not exist"));
-    const targets = wanted.flatMap((one) => leadOf(one, aws) ?? []);
+    const targets = wanted.flatMap((one) => resolveTarget(one, aws) ?? []);
     return names.flatMap((name) => [
       ...recordFindings(aws, zoneId, name, targets),
       ...answerFindings(dns, name, targets),
@@ -80,7 +80,12 @@ export const recordsPointTo = condition(
   ["aws", "dns"],
 );
 
-function recordFindings(aws: AwsFacts, zoneId: string, name: string, targets: readonly Lead[]): Finding[] {
+function recordFindings(
+  aws: AwsFacts,
+  zoneId: string,
+  name: string,
+  targets: readonly ResolvedTarget[],
+): Finding[] {
   const expected = targets.map(({ type, values }) => `${type} ${values.join(", ")}`).join(", or ");
   const found = recordsOf(aws.records, zoneId, name);
   if (found.length === 0)
@@ -93,20 +98,24 @@ function recordFindings(aws: AwsFacts, zoneId: string, name: string, targets: re
 }
 
 /** A name points to machines through its own A record, or through a CNAME to an A record in the same zone. */
-function pointsTo({ records }: AwsFacts, record: RecordFacts, target: Lead): boolean {
-  if (record.type !== "CNAME" || target.type !== "A") return recordLeadsTo(record, target);
+function pointsTo({ records }: AwsFacts, record: RecordFacts, target: ResolvedTarget): boolean {
+  if (record.type !== "CNAME" || target.type !== "A") return recordPointsTo(record, target);
   const next = record.values.flatMap((name) => recordsOf(records, record.zoneId, name));
-  return next.length > 0 && next.every((one) => recordLeadsTo(one, target));
+  return next.length > 0 && next.every((one) => recordPointsTo(one, target));
 }
 
-function answerFindings(dns: readonly DnsAnswer[], name: string, targets: readonly Lead[]): Finding[] {
+function answerFindings(
+  dns: readonly DnsAnswer[],
+  name: string,
+  targets: readonly ResolvedTarget[],
+): Finding[] {
   const answers = dns.filter((answer) => isFor(answer.name, name));
   const expected = `expected ${targets.map(({ values }) => values.join(", ")).join(" or ")}`;
   if (answers.length === 0) return [DNS_UNASKED(`name ${name}`, `no resolver was asked for it; ${expected}`)];
   return answers.flatMap((answer) => {
     const subject = `name ${answer.name} at ${answer.resolver}`;
     if (answer.error !== null) return [DNS_NO_ANSWER(subject, `${answer.error}; ${expected}`)];
-    if (targets.some((target) => answerLeadsTo(answer, target))) return [];
+    if (targets.some((target) => answerPointsTo(answer, target))) return [];
     const ttl = Math.max(0, ...answer.chain.map(({ ttlSeconds }) => ttlSeconds));
     const seen = answer.chain.map(({ type, value }) => `${type} ${value}`).join(", ");
     return [DNS_STALE(subject, `answers ${seen === "" ? "nothing" : seen}, for ${ttl} s more; ${expected}`)];

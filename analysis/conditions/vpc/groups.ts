@@ -3,9 +3,9 @@ import { z } from "zod";
 import type { AwsFacts, GroupFacts } from "../../aws.ts";
 import { defineRule, type Finding } from "../../finding.ts";
 import type { Inventory, NodeFacts } from "../../inventory.ts";
-import { CLUSTER_TAG, instanceIdOf, placesKnown, vpcsNamed } from "../../vpc/select.ts";
+import { CLUSTER_TAG, instanceIdOf, providerIdsKnown, vpcsNamed } from "../../vpc/select.ts";
 import { findSecurityGroup } from "./security-groups.ts";
-import { someOf } from "./selection.ts";
+import { shortList } from "./selection.ts";
 import { notRead } from "../../unread.ts";
 import { condition } from "../condition.ts";
 
@@ -42,7 +42,7 @@ const GROUP_NODE = defineRule({
 export const groupNodesReady = condition(
   Groups.extend({ atLeast: z.number().default(1) }),
   ({ aws, inventory }, { groups, atLeast }) => {
-    if (!placesKnown(inventory)) notRead();
+    if (!providerIdsKnown(inventory)) notRead();
     const nodes = nodesByInstance(inventory);
     return groups.flatMap((name): Finding[] => {
       const group = groupNamed(aws, name);
@@ -156,7 +156,7 @@ export const groupsEmpty = condition(
       const message =
         seen.length === 0
           ? `has no instance, but its desired size is ${group.desired}`
-          : `has ${seen.length} instances: ${someOf(seen)}`;
+          : `has ${seen.length} instances: ${shortList(seen)}`;
       return [GROUP_NOT_EMPTY(subjectOf(name), message)];
     }),
   ["aws"],

@@ -1,10 +1,10 @@
 /** Conditions on leftover resources: in the old VPC, and under the migration's temporary names. */
 import { z } from "zod";
-import type { AwsFacts, InterfaceFacts, TenantFacts, VpcFacts } from "../../aws.ts";
+import type { AwsFacts, InterfaceFacts, VpcDependentFacts, VpcFacts } from "../../aws.ts";
 import { defineRule } from "../../finding.ts";
 import { counted } from "../../support/text.ts";
 import { vpcsNamed } from "../../vpc/select.ts";
-import { someOf, vpcFindings } from "./selection.ts";
+import { shortList, vpcFindings } from "./selection.ts";
 import { condition } from "../condition.ts";
 
 /** The parts of a VPC that the program created or adopted, and deletes with it. */
@@ -38,7 +38,7 @@ export const vpcEmpty = condition(
     if (others.length > 0) return vpcFindings(others.length + 1, name);
     const kinds = Map.groupBy(leftoversIn(vpc, own, aws, interfaces, tenants), ({ kind }) => kind);
     return [...kinds].map(([kind, left]) => {
-      const message = `still has ${counted(left.length, kind)} that this program did not create: ${someOf(left.map(({ text }) => text))}`;
+      const message = `still has ${counted(left.length, kind)} that this program did not create: ${shortList(left.map(({ text }) => text))}`;
       // An interface may belong to a resource that was deleted a moment ago.
       return VPC_OCCUPIED(`VPC ${name}`, message, kind === "network interface" ? { severity: "hold" } : {});
     });
@@ -56,7 +56,7 @@ function leftoversIn(
   own: Own,
   aws: AwsFacts,
   interfaces: readonly InterfaceFacts[],
-  tenants: readonly TenantFacts[],
+  tenants: readonly VpcDependentFacts[],
 ): Leftover[] {
   const inVpc = <T extends { readonly vpcId: string }>(all: readonly T[]): T[] =>
     all.filter(({ vpcId }) => vpcId === vpc.id);
@@ -133,7 +133,7 @@ export const namesGone = condition(
     return [...Map.groupBy(left, ({ type }) => type)].map(([type, all]) =>
       NAME_LEFT(
         `tag Name of ${counted(all.length, type)}`,
-        `still has a temporary name: ${someOf(all.map(({ id, name }) => `${id} (${name})`))}`,
+        `still has a temporary name: ${shortList(all.map(({ id, name }) => `${id} (${name})`))}`,
       ),
     );
   },

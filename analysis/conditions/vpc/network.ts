@@ -5,7 +5,7 @@ import { defineRule, type Finding } from "../../finding.ts";
 import { PEERING_INACTIVE } from "../../planned/peerings.ts";
 import { contains, parseRange } from "../../vpc/ranges.ts";
 import { vpcsNamed } from "../../vpc/select.ts";
-import { someOf, vpcFindings } from "./selection.ts";
+import { shortList, vpcFindings } from "./selection.ts";
 import { condition } from "../condition.ts";
 
 const VPC_PENDING = defineRule({
@@ -98,7 +98,9 @@ function routeFindings(aws: AwsFacts, peering: PeeringFacts, one: VpcFacts, othe
       const missing = to.cidrs.filter((cidr) => !routesTo(table, cidr, peering.id));
       if (missing.length === 0) return [];
       const subject = `route table ${table.id} of VPC ${from.name ?? from.id}`;
-      return [PEERING_ROUTE(subject, `has no active route over ${peering.id} to all of ${someOf(missing)}`)];
+      return [
+        PEERING_ROUTE(subject, `has no active route over ${peering.id} to all of ${shortList(missing)}`),
+      ];
     }),
   );
 }

@@ -1,7 +1,7 @@
 /** Selects the workers of one VPC for a condition. */
 import { z } from "zod";
 import { defineRule, type Finding } from "../../finding.ts";
-import { placesKnown, vpcsNamed, workersOf, type Workers } from "../../vpc/select.ts";
+import { providerIdsKnown, vpcsNamed, workersOf, type Workers } from "../../vpc/select.ts";
 import { notRead } from "../../unread.ts";
 import type { WorldWith } from "../../world.ts";
 
@@ -31,11 +31,11 @@ export interface WorkerSelection {
 }
 
 /** The Auto Scaling groups of both sides, if workers move within one VPC. */
-export const Apart = z.strictObject({ from: z.array(z.string()), to: z.array(z.string()) });
+export const GroupsBySide = z.strictObject({ from: z.array(z.string()), to: z.array(z.string()) });
 
 /** `VPC new`, or `VPC new, groups a, b and 3 more`. */
-export const placeText = ({ vpc, groups }: Pick<WorkerSelection, "vpc" | "groups">): string =>
-  `VPC ${vpc}${groups === undefined ? "" : `, groups ${someOf(groups, 2)}`}`;
+export const selectionText = ({ vpc, groups }: Pick<WorkerSelection, "vpc" | "groups">): string =>
+  `VPC ${vpc}${groups === undefined ? "" : `, groups ${shortList(groups, 2)}`}`;
 
 /** Calls `judge` with the selected workers. Problems with the selection itself are reported first. */
 export function onWorkers(
@@ -43,7 +43,7 @@ export function onWorkers(
   selection: WorkerSelection,
   judge: (workers: Workers) => readonly Finding[],
 ): readonly Finding[] {
-  if (!placesKnown(inventory)) notRead();
+  if (!providerIdsKnown(inventory)) notRead();
   const workers = workersOf(inventory, aws, selection);
   const judged = judge(workers);
   return [
@@ -92,7 +92,7 @@ function providerIdFindings({ withoutInstance, withoutNode }: Workers, vpc: stri
 }
 
 /** `a, b, c and 4 more`. */
-export function someOf(names: readonly string[], most = 5): string {
+export function shortList(names: readonly string[], most = 5): string {
   const more = names.length - most;
   return `${names.slice(0, most).join(", ")}${more > 0 ? ` and ${more} more` : ""}`;
 }

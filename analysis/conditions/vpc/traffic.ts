@@ -3,9 +3,9 @@ import { z } from "zod";
 import type { AwsFacts, TargetFacts, TargetGroupFacts } from "../../aws.ts";
 import { servingPods } from "../../workloads/endpoints.ts";
 import { defineRule, type Finding } from "../../finding.ts";
-import { instanceIdOf, placesKnown } from "../../vpc/select.ts";
+import { instanceIdOf, providerIdsKnown } from "../../vpc/select.ts";
 import { onService } from "../services.ts";
-import { someOf } from "./selection.ts";
+import { shortList } from "./selection.ts";
 import { notRead } from "../../unread.ts";
 import { condition } from "../condition.ts";
 
@@ -116,7 +116,7 @@ export const targetsLocal = condition(
   TargetGroup.extend(Service.shape),
   ({ aws, inventory }, { targetGroup, ...name }) =>
     onTargetGroup(aws, targetGroup, (group) => {
-      if (!placesKnown(inventory) || inventory.endpoints === undefined) notRead();
+      if (!providerIdsKnown(inventory) || inventory.endpoints === undefined) notRead();
       return onService(inventory, name, (service) => {
         const serving = new Set(servingPods(inventory, service).map(({ nodeName }) => nodeName));
         const nodeOf = new Map(inventory.nodes.map((node) => [instanceIdOf(node), node.name]));
@@ -216,5 +216,5 @@ function onTargetGroup(
 
 function detail(targets: readonly TargetFacts[]): string {
   if (targets.length === 0) return "";
-  return `: ${someOf(targets.map(({ id, state, reason }) => `${id} ${state}${reason === null ? "" : ` (${reason})`}`))}`;
+  return `: ${shortList(targets.map(({ id, state, reason }) => `${id} ${state}${reason === null ? "" : ` (${reason})`}`))}`;
 }

@@ -16,13 +16,13 @@ import { volumeZoneFindings } from "../../vpc/volume-zones.ts";
 import { admissionFindings, NODE_NOT_EMPTY } from "../drains.ts";
 import { onService, servicePods } from "../services.ts";
 import {
-  Apart,
+  GroupsBySide,
   Drained,
   InVpc,
   onWorkers,
-  placeText,
+  selectionText,
   Selected,
-  someOf,
+  shortList,
   TaintParam,
   type WorkerSelection,
 } from "./selection.ts";
@@ -57,7 +57,7 @@ export const nodesTainted = condition(
         })
         .map(({ node }): Finding => {
           const text = `${taint.key}=${taint.value}:${taint.effect}`;
-          const message = `is a worker in ${placeText(selection)} and ${present ? "lacks" : "has"} the taint ${text}`;
+          const message = `is a worker in ${selectionText(selection)} and ${present ? "lacks" : "has"} the taint ${text}`;
           return (present ? NODE_UNTAINTED : NODE_TAINTED)(`Node ${node.name}`, message, {
             repair: `run pulumi up again, or kubectl taint node ${node.name} ${text}${present ? "" : "-"}`,
           });
@@ -106,9 +106,13 @@ export const workersEmpty = condition(
       const buckets = bucketsOn(world.inventory, namesOf(workers), acknowledge);
       const left = [...buckets.evict, ...buckets.refuse, ...buckets.waitFor].map(({ pod }) => pod);
       return [...Map.groupBy(left, (pod) => pod.nodeName ?? "")].map(([node, pods]) =>
-        NODE_NOT_EMPTY(`Node ${node}`, `${pods.length} pods are still on it: ${someOf(pods.map(podKey))}`, {
-          repair: `list them with kubectl get pods -A --field-selector spec.nodeName=${node} and describe them, then run pulumi up again`,
-        }),
+        NODE_NOT_EMPTY(
+          `Node ${node}`,
+          `${pods.length} pods are still on it: ${shortList(pods.map(podKey))}`,
+          {
+            repair: `list them with kubectl get pods -A --field-selector spec.nodeName=${node} and describe them, then run pulumi up again`,
+          },
+        ),
       );
     }),
   ["aws"],
@@ -164,7 +168,7 @@ export const capacityFits = condition(
     clusterTag: z.string(),
     labels: z.record(z.string(), z.string()),
     acknowledge: z.array(z.string()),
-    apart: Apart.optional(),
+    apart: GroupsBySide.optional(),
   }),
   (world, { from, to, clusterTag, labels, acknowledge, apart }) =>
     onWorkers(world, { vpc: from, clusterTag, labels, groups: apart?.from }, ({ workers }) =>
@@ -173,10 +177,10 @@ export const capacityFits = condition(
         const pods = replacedPods(inventory, namesOf(workers), acknowledge);
         const placement = placePods(inventory, { pods, nodes: destination.workers.map(({ node }) => node) });
         if (!placement.decided) return notRead();
-        const unplaced = placement.unplaced.map(({ pod, why, forWantOfRoom }) =>
-          (forWantOfRoom ? CAPACITY_SHORT : CAPACITY_NOWHERE)(
+        const unplaced = placement.unplaced.map(({ pod, why, lacksCapacity }) =>
+          (lacksCapacity ? CAPACITY_SHORT : CAPACITY_NOWHERE)(
             `pod ${pod}`,
-            `cannot be scheduled on the workers in ${placeText({ vpc: to, groups: apart?.to })}: ${why}`,
+            `cannot be scheduled on the workers in ${selectionText({ vpc: to, groups: apart?.to })}: ${why}`,
           ),
         );
         return [...unplaced, ...preemptionFindings(placement.preemptions)];
@@ -250,11 +254,11 @@ export const servicePodsIn = condition(
         const findings = elsewhere.map((pod) =>
           POD_ELSEWHERE(
             subject,
-            `its pod ${pod.name} is on ${pod.nodeName ?? ""}, which is not a worker in ${placeText(selection)}`,
+            `its pod ${pod.name} is on ${pod.nodeName ?? ""}, which is not a worker in ${selectionText(selection)}`,
           ),
         );
         if (ready.length >= atLeast) return findings;
-        const message = `has ${ready.length} ready endpoints on workers in ${placeText(selection)}; expected at least ${atLeast}`;
+        const message = `has ${ready.length} ready endpoints on workers in ${selectionText(selection)}; expected at least ${atLeast}`;
         const repair = `look for pods that are not ready: kubectl -n ${namespace} get pods -o wide, and get endpointslices -l kubernetes.io/service-name=${service} -o yaml`;
         return [...findings, SERVICE_PODS_FEW(subject, message, { repair })];
       }),

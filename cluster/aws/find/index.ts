@@ -2,7 +2,7 @@
 import { RevokeSecurityGroupEgressCommand } from "@aws-sdk/client-ec2";
 import type { PendingCreate } from "../../../analysis/recovery/state.ts";
 import type { Candidate, DefaultEgressRule } from "../../../analysis/recovery/verdict.ts";
-import { sideBySide } from "../../side-by-side.ts";
+import { mapConcurrently } from "../../concurrency.ts";
 import type { AwsAccess } from "../access.ts";
 import { orNone } from "../error.ts";
 import { inSession, type AwsSession } from "../session.ts";
@@ -23,14 +23,16 @@ const SEARCHES_AT_ONCE = 8;
  * @returns by URN, the resources with a matching name or key, or why the search was impossible
  * @throws AwsError
  */
-export async function findMade(
+export async function findCandidates(
   access: AwsAccess,
   creates: readonly Sought[],
   signal: AbortSignal,
   finders: Finders = FINDERS,
 ): Promise<Map<string, readonly Candidate[] | string>> {
   return await inSession(access, signal, async (session) => {
-    const found = await sideBySide(creates, SEARCHES_AT_ONCE, (create) => findOne(session, finders, create));
+    const found = await mapConcurrently(creates, SEARCHES_AT_ONCE, (create) =>
+      findOne(session, finders, create),
+    );
     return new Map(creates.map(({ urn }, index) => [urn, found[index] ?? []]));
   });
 }

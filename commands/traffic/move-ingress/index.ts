@@ -7,10 +7,10 @@ import type { PodFacts } from "../../../analysis/inventory.ts";
 import type { AwsSide } from "../../../cluster/aws/side.ts";
 import { podFacts, readInventory } from "../../../cluster/inventory.ts";
 import { LiveCollection } from "../../../cluster/live.ts";
-import { patiently } from "../../../cluster/patience.ts";
+import { withRetries } from "../../../cluster/retry.ts";
 import { selectWorkers, targetGroupNamed, withAws } from "../../runtime/aws.ts";
 import { defineCommand, Refusal, type Context, type Outcome } from "../../runtime/context.ts";
-import { Journal, type Entry } from "../../runtime/journal.ts";
+import { Journal, type EvictionEntry } from "../../runtime/journal.ts";
 import { Move, MOVE_TIMING, type MoveTiming } from "./move.ts";
 import { moveFindings, requireService } from "./preflight.ts";
 import { sideText, workersOn, Sides } from "./sides.ts";
@@ -31,7 +31,7 @@ export async function move(
   timing: MoveTiming = MOVE_TIMING,
 ): Promise<Outcome> {
   const look = () => Promise.all([aws.facts(), readInventory(context.api)]);
-  const [facts, inventory] = await patiently(context, look, timing.retryMs);
+  const [facts, inventory] = await withRetries(context, look, timing.retryMs);
   const nodesOn = (side: "old" | "new") =>
     selectWorkers(inventory, facts, workersOn(spec, side)).workers.map(({ node }) => node);
   const nodes = { old: nodesOn("old"), new: nodesOn("new") };
@@ -48,9 +48,9 @@ export async function move(
         podFacts,
         AbortSignal.any([context.signal, watches.signal]),
       );
-    const pods = await patiently(context, watchPods, timing.retryMs);
+    const pods = await withRetries(context, watchPods, timing.retryMs);
     const file = await context.path("evidence", context.document.stage, `moves-${spec.since}.jsonl`);
-    const journal = await Journal.open<Entry>(file);
+    const journal = await Journal.open<EvictionEntry>(file);
     const sides = new Sides(context.api, aws, spec, inventory, facts);
     const args = { context, spec, service, inventory, sides, pods, journal, timing };
     const arns = spec.targetGroups?.map((name) => targetGroupNamed(facts, name).arn);

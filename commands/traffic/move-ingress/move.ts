@@ -8,9 +8,9 @@ import { evict } from "../../../cluster/actions.ts";
 import { pause, throwIfStopped } from "../../../cluster/interrupt.ts";
 import { readWorkloads } from "../../../cluster/inventory.ts";
 import type { LiveCollection } from "../../../cluster/live.ts";
-import { passes } from "../../../cluster/patience.ts";
+import { isTransient } from "../../../cluster/retry.ts";
 import { Refusal, type Context } from "../../runtime/context.ts";
-import type { Entry, Journal } from "../../runtime/journal.ts";
+import type { EvictionEntry, Journal } from "../../runtime/journal.ts";
 import { replicasOf } from "./replicas.ts";
 import { sideText, type NodeLocation, type Sides } from "./sides.ts";
 import type { MoveSpec } from "./spec.ts";
@@ -62,7 +62,7 @@ export interface MoveArgs {
   readonly inventory: Inventory;
   readonly sides: Sides;
   readonly pods: LiveCollection<PodFacts>;
-  readonly journal: Journal<Entry>;
+  readonly journal: Journal<EvictionEntry>;
   readonly timing: MoveTiming;
   /** Null if every node forwards traffic to the ingress pods. */
   readonly targets: IngressTargets | null;
@@ -96,7 +96,7 @@ export class Move {
   /** The number of Ready pods to expect when no move is in progress. */
   #expected: number;
   /** Moves in progress, by pod UID. A move ends when the pod is gone and its replacement is Ready. */
-  readonly #moving = new Map<string, { readonly entry: Entry; readonly zone: string }>();
+  readonly #moving = new Map<string, { readonly entry: EvictionEntry; readonly zone: string }>();
   /** The zone of each pod, by UID, that is waiting for its node to drain from the target groups. */
   readonly #draining = new Map<string, string>();
   readonly #retryAt = new Map<string, number>();
@@ -193,7 +193,7 @@ export class Move {
     try {
       await look();
     } catch (error) {
-      if (!passes(error)) throw error;
+      if (!isTransient(error)) throw error;
       this.#blockedBy = error.message;
     }
   }
@@ -237,7 +237,7 @@ export class Move {
     });
   }
 
-  async #record(entry: Entry, event: Entry["event"]): Promise<void> {
+  async #record(entry: EvictionEntry, event: EvictionEntry["event"]): Promise<void> {
     await this.#args.journal.write({ ...entry, event, at: this.#args.context.now().toISOString() });
   }
 
@@ -304,7 +304,7 @@ export class Move {
 
   async #evictOne(pod: PodFacts, zone: string): Promise<void> {
     const { context } = this.#args;
-    const entry: Entry = {
+    const entry: EvictionEntry = {
       at: context.now().toISOString(),
       event: "asked",
       node: pod.nodeName ?? "",

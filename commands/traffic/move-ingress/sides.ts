@@ -1,9 +1,9 @@
 /** Tracks whether each node is on the old or the new side, including nodes that join while the command runs. */
 import type { V1Node } from "@kubernetes/client-node";
 import type { AwsFacts } from "../../../analysis/aws.ts";
-import { placeText } from "../../../analysis/conditions/vpc/selection.ts";
+import { selectionText } from "../../../analysis/conditions/vpc/selection.ts";
 import type { Inventory } from "../../../analysis/inventory.ts";
-import { workersOf, type WorkerQuestion } from "../../../analysis/vpc/select.ts";
+import { workersOf, type WorkerSelector } from "../../../analysis/vpc/select.ts";
 import type { Api } from "../../../cluster/api.ts";
 import type { AwsSide } from "../../../cluster/aws/side.ts";
 import { nodeFacts } from "../../../cluster/inventory.ts";
@@ -12,12 +12,12 @@ import type { MoveSpec } from "./spec.ts";
 export type Side = "old" | "new" | "other";
 
 /** Selects the workers of one side. */
-export const workersOn = ({ aws, from, to, apart }: MoveSpec, side: "old" | "new"): WorkerQuestion => ({
+export const workersOn = ({ aws, from, to, apart }: MoveSpec, side: "old" | "new"): WorkerSelector => ({
   clusterTag: aws.clusterTag,
   ...(side === "old" ? { vpc: from, groups: apart?.from } : { vpc: to, groups: apart?.to }),
 });
 
-export const sideText = (spec: MoveSpec, side: "old" | "new"): string => placeText(workersOn(spec, side));
+export const sideText = (spec: MoveSpec, side: "old" | "new"): string => selectionText(workersOn(spec, side));
 
 export interface NodeLocation {
   readonly side: Side;

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { Apart } from "../../../analysis/conditions/vpc/selection.ts";
+import { GroupsBySide } from "../../../analysis/conditions/vpc/selection.ts";
 import { AwsAccess } from "../../../cluster/aws/access.ts";
 
 export const MoveSpec = z.strictObject({
@@ -10,7 +10,7 @@ export const MoveSpec = z.strictObject({
   from: z.string(),
   to: z.string(),
   /** The Auto Scaling groups of each side, if both sides are in one VPC. */
-  apart: Apart.optional(),
+  apart: GroupsBySide.optional(),
   /**
    * Target group names, set if the Service has externalTrafficPolicy `Local`. A node is then deregistered and drained
    * before its pod is evicted. Otherwise any node forwards to any pod.

@@ -9,7 +9,17 @@ import { LabError, messageOf } from "../../cluster/errors.ts";
 import type { DataPlaneView } from "../view.ts";
 import { refusalAnswer, resultAnswer, type Answer } from "./answer.ts";
 import { deletedBy } from "./deleted.ts";
-import { editBalancerAttributes, editGroupInstances, editGroups, editPeerings, editRoutes, editTags, editTargetGroups, editTemplates, editTemplateTags } from "./edits.ts";
+import {
+  editBalancerAttributes,
+  editGroupInstances,
+  editGroups,
+  editPeerings,
+  editRoutes,
+  editTags,
+  editTargetGroups,
+  editTemplates,
+  editTemplateTags,
+} from "./edits.ts";
 import { motoNames, privateNames } from "./private-names.ts";
 import { Faults, type Fault } from "./faults.ts";
 import { FlowMetrics } from "./flows.ts";

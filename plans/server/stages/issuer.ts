@@ -1,10 +1,10 @@
-import type { IssuerPlace } from "../../../analysis/server/issuers.ts";
+import type { IssuerPosition } from "../../../analysis/server/issuers.ts";
 import type { Run } from "../run.ts";
 import { stage, type Context } from "../stage.ts";
 
 /** Changes only the new machine, because no other machine is left. */
 const setIssuer =
-  (position: IssuerPlace) =>
+  (position: IssuerPosition) =>
   (run: Run, { settings }: Context) =>
     run.command("set-endpoint", {
       ...run.endpointSpec(settings.endpoints.named, position),

@@ -1,6 +1,6 @@
 /** The additional requirements of the stages that move the control plane. */
 import type { Requirement } from "../../../analysis/conditions/index.ts";
-import type { PlaceName } from "../../../analysis/vpc/groups.ts";
+import type { VpcSide } from "../../../analysis/vpc/groups.ts";
 import { balancerIdle, healthyTargets, noTargets, recordsPointTo } from "../balancer-requirements.ts";
 import { processesActive, STARTING } from "../processes.ts";
 import { Requirements } from "../requirements.ts";
@@ -46,7 +46,7 @@ export class ControlPlaneRequirements extends Requirements {
 
   memberMovable(
     { name, etcd, etcdGroup: group }: Member,
-    from: PlaceName,
+    from: VpcSide,
     { mayBeDown = false } = {},
   ): Requirement {
     const vpc = this.#vpc(from);
@@ -57,7 +57,7 @@ export class ControlPlaneRequirements extends Requirements {
     };
   }
 
-  memberDrainable({ name, groups }: Member, from: PlaceName): Requirement {
+  memberDrainable({ name, groups }: Member, from: VpcSide): Requirement {
     const { acknowledge } = this.#moving.settings.config.drain;
     return {
       condition: "member-drainable",
@@ -74,7 +74,7 @@ export class ControlPlaneRequirements extends Requirements {
     };
   }
 
-  membersIn(members: readonly Member[], side: PlaceName): Requirement {
+  membersIn(members: readonly Member[], side: VpcSide): Requirement {
     const names = members.map(({ name }) => name);
     return {
       condition: "members-in",
@@ -146,7 +146,7 @@ export class ControlPlaneRequirements extends Requirements {
     };
   }
 
-  #vpc(side: PlaceName): string {
+  #vpc(side: VpcSide): string {
     return this.#moving.settings.config[side].name;
   }
 }

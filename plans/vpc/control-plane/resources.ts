@@ -3,8 +3,8 @@ import * as pulumi from "@pulumi/pulumi";
 import type { World } from "../../../analysis/world.ts";
 import { defineRule, describe } from "../../../analysis/finding.ts";
 import { renderMemberUserData } from "../../../analysis/vpc/control-plane-user-data.ts";
-import { leadOf, recordsOf } from "../../../analysis/vpc/dns-target.ts";
-import type { PlaceName } from "../../../analysis/vpc/groups.ts";
+import { resolveTarget, recordsOf } from "../../../analysis/vpc/dns-target.ts";
+import type { VpcSide } from "../../../analysis/vpc/groups.ts";
 import { clientsGroup } from "../../../analysis/vpc/names.ts";
 import { AdoptedSecurityGroup } from "../../../components/adopted-security-group.ts";
 import { ApiEndpoint } from "../../../components/api-endpoint.ts";
@@ -33,7 +33,7 @@ const MEMBER_ADDRESS = defineRule({
 });
 
 interface Dependencies {
-  readonly networks: Readonly<Partial<Record<PlaceName, Network>>>;
+  readonly networks: Readonly<Partial<Record<VpcSide, Network>>>;
   readonly peering: Peering | null;
   /** Security groups of the workers in the new VPC. */
   readonly workers: readonly AdmittedGroup[];
@@ -74,7 +74,7 @@ export function declareControlPlane(
 }
 
 function addressOf({ name, group }: Member, { aws }: World): string {
-  const [address] = aws === undefined ? [] : (leadOf({ group }, aws)?.values ?? []);
+  const [address] = aws === undefined ? [] : (resolveTarget({ group }, aws)?.values ?? []);
   if (address !== undefined) return address;
   const finding = MEMBER_ADDRESS(
     `member ${name} of the control plane`,
@@ -118,7 +118,7 @@ class ControlPlaneResources {
     const oldGroup = shape.oldSecurityGroup ? this.#oldSecurityGroup() : null;
     this.#allowTraffic(group, oldGroup);
     const endpoint = shape.balancer === null ? null : this.#endpoint(shape.balancer);
-    const securityGroups: Readonly<Record<PlaceName, pulumi.Input<string> | undefined>> = {
+    const securityGroups: Readonly<Record<VpcSide, pulumi.Input<string> | undefined>> = {
       old: oldGroup?.securityGroupId,
       new: group.securityGroupId,
     };
@@ -189,7 +189,7 @@ class ControlPlaneResources {
       allow("members", "new", [oldGroup], { dependsOn: [...(peering?.resources ?? [])] });
   }
 
-  #endpoint(side: PlaceName): ApiEndpoint {
+  #endpoint(side: VpcSide): ApiEndpoint {
     const { moving, shape } = this.#args;
     const { config } = moving.settings;
     const { api } = moving.move;
@@ -229,7 +229,7 @@ class ControlPlaneResources {
 
   #member(
     member: Member,
-    securityGroups: Readonly<Record<PlaceName, pulumi.Input<string> | undefined>>,
+    securityGroups: Readonly<Record<VpcSide, pulumi.Input<string> | undefined>>,
     endpoint: ApiEndpoint | null,
   ): void {
     const { moving, shape, userData } = this.#args;
@@ -272,7 +272,7 @@ class ControlPlaneResources {
     this.#resources.push(...component.resources);
   }
 
-  #memberOptions(member: Member, side: PlaceName): pulumi.ComponentResourceOptions {
+  #memberOptions(member: Member, side: VpcSide): pulumi.ComponentResourceOptions {
     const { step, declaration } = this.#args;
     const { options } = this.#dependencies;
     return {
@@ -324,7 +324,7 @@ class ControlPlaneResources {
     }
   }
 
-  #network(side: PlaceName): Network {
+  #network(side: VpcSide): Network {
     const network = this.#dependencies.networks[side];
     if (network === undefined) throw new RangeError(`the ${side} VPC is not declared`);
     return network;

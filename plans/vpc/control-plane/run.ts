@@ -1,5 +1,5 @@
 /** The commands that move the control plane. A stage receives them as `run`. */
-import type { PlaceName } from "../../../analysis/vpc/groups.ts";
+import type { VpcSide } from "../../../analysis/vpc/groups.ts";
 import type { ClusterCommand } from "../../../components/cluster-command.ts";
 import type { StageFrame } from "../../frame.ts";
 import { nodesInGroups } from "../selection.ts";
@@ -16,7 +16,7 @@ export class ControlPlaneRun {
   }
 
   /** Takes an etcd snapshot and terminates the member's machines. Afterwards its groups are empty and its volume is free. */
-  releaseMember(member: Member, from: PlaceName, { mayBeDown = false } = {}): ClusterCommand {
+  releaseMember(member: Member, from: VpcSide, { mayBeDown = false } = {}): ClusterCommand {
     const { settings, members } = this.#moving;
     const { config } = settings;
     const etcd = etcdAccess(settings);
@@ -44,7 +44,7 @@ export class ControlPlaneRun {
   }
 
   /** Waits until the member is back on a machine in this VPC. */
-  waitForMember(member: Member, side: PlaceName): ClusterCommand {
+  waitForMember(member: Member, side: VpcSide): ClusterCommand {
     const { settings, move, members } = this.#moving;
     const { config } = settings;
     const [serverName] = move.api.names;

@@ -2,17 +2,17 @@
  * Which control plane resources exist at each stage, as a pure function. A step between two stages changes only what differs
  * between their shapes.
  */
-import type { PlaceName } from "../../../analysis/vpc/groups.ts";
+import type { VpcSide } from "../../../analysis/vpc/groups.ts";
 import type { StageOrder } from "../order.ts";
 import type { ApiTarget, Member } from "./settings.ts";
 
 export interface ControlPlaneShape {
   /** The VPC of each member, by member name. */
-  readonly members: Readonly<Record<string, PlaceName>>;
+  readonly members: Readonly<Record<string, VpcSide>>;
   /** Whether the old machines' security group still exists. */
   readonly oldSecurityGroup: boolean;
   /** The VPC of the API's load balancer. Null after the old one is deleted and before the new one takes its name. */
-  readonly balancer: PlaceName | null;
+  readonly balancer: VpcSide | null;
   /** The load balancer closes connections to a deregistered machine, because clients keep them open for days. */
   readonly closesConnections: boolean;
   /** The target of the API's DNS names. */

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { endpointsNow, isAddress, peerUrlsAt } from "../../../analysis/etcd/urls.ts";
+import { currentEndpoints, isAddress, peerUrlsAt } from "../../../analysis/etcd/urls.ts";
 import { hostOf } from "../../../analysis/support/hosts.ts";
 
 const octet = fc.integer({ min: 0, max: 255 });
@@ -44,7 +44,7 @@ describe("endpoints", () => {
     { group: "cp-c", addresses: ["fd00::3"] },
   ];
   const at = (...endpoints: readonly string[]) =>
-    endpointsNow({ endpoints, groups, scheme: "https", port: 2379 });
+    currentEndpoints({ endpoints, groups, scheme: "https", port: 2379 });
 
   it("that are all names follow by themselves", () => {
     expect(at("https://etcd-a.example:2379", "https://etcd-b.example:2379")).toEqual([

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { DnsAnswer, RecordFacts } from "../../../analysis/aws.ts";
-import { answerLeadsTo, leadOf, recordLeadsTo } from "../../../analysis/vpc/dns-target.ts";
+import { answerPointsTo, resolveTarget, recordPointsTo } from "../../../analysis/vpc/dns-target.ts";
 import { account, balancer } from "./aws.ts";
 
 const record = (type: string, ...values: readonly string[]): RecordFacts => ({
@@ -18,22 +18,22 @@ const answer = (...chain: readonly (readonly [string, string])[]): DnsAnswer => 
 });
 
 describe("addresses of machines", () => {
-  const lead = leadOf({ addresses: ["10.1.0.2", "10.1.0.1"] }, account());
+  const lead = resolveTarget({ addresses: ["10.1.0.2", "10.1.0.1"] }, account());
   if (lead === null) throw new Error("addresses are always there");
 
   it("are what the record has, no one more and no one less", () => {
-    expect(recordLeadsTo(record("A", "10.1.0.1", "10.1.0.2"), lead)).toBe(true);
-    expect(recordLeadsTo(record("A", "10.1.0.1"), lead)).toBe(false);
-    expect(recordLeadsTo(record("A", "10.1.0.1", "10.1.0.2", "10.0.0.1"), lead)).toBe(false);
-    expect(recordLeadsTo(record("CNAME", "old.elb.example"), lead)).toBe(false);
+    expect(recordPointsTo(record("A", "10.1.0.1", "10.1.0.2"), lead)).toBe(true);
+    expect(recordPointsTo(record("A", "10.1.0.1"), lead)).toBe(false);
+    expect(recordPointsTo(record("A", "10.1.0.1", "10.1.0.2", "10.0.0.1"), lead)).toBe(false);
+    expect(recordPointsTo(record("CNAME", "old.elb.example"), lead)).toBe(false);
   });
 
   it("are what resolvers answer: one that still leads by a load balancer is stale, whatever its addresses", () => {
-    expect(answerLeadsTo(answer(["A", "10.1.0.1"], ["A", "10.1.0.2"]), lead)).toBe(true);
-    expect(answerLeadsTo(answer(["CNAME", "old.elb.example"], ["A", "10.0.0.9"]), lead)).toBe(false);
-    expect(answerLeadsTo(answer(["A", "10.1.0.1"], ["A", "10.0.0.1"]), lead)).toBe(false);
-    expect(answerLeadsTo(answer(), lead)).toBe(false);
-    expect(answerLeadsTo({ ...answer(["A", "10.1.0.1"]), error: "SERVFAIL" }, lead)).toBe(false);
+    expect(answerPointsTo(answer(["A", "10.1.0.1"], ["A", "10.1.0.2"]), lead)).toBe(true);
+    expect(answerPointsTo(answer(["CNAME", "old.elb.example"], ["A", "10.0.0.9"]), lead)).toBe(false);
+    expect(answerPointsTo(answer(["A", "10.1.0.1"], ["A", "10.0.0.1"]), lead)).toBe(false);
+    expect(answerPointsTo(answer(), lead)).toBe(false);
+    expect(answerPointsTo({ ...answer(["A", "10.1.0.1"]), error: "SERVFAIL" }, lead)).toBe(false);
   });
 });
 
@@ -41,14 +41,14 @@ describe("a load balancer", () => {
   const facts = account({ loadBalancers: [balancer("api", { dnsName: "API.elb.example" })] });
 
   it("is known by its name, since its addresses change", () => {
-    const lead = leadOf({ balancer: "api" }, facts);
+    const lead = resolveTarget({ balancer: "api" }, facts);
     if (lead === null) throw new Error("it is there");
-    expect(recordLeadsTo(record("CNAME", "api.elb.example."), lead)).toBe(true);
-    expect(answerLeadsTo(answer(["CNAME", "api.elb.example"], ["A", "10.1.0.9"]), lead)).toBe(true);
-    expect(answerLeadsTo(answer(["A", "10.1.0.9"]), lead)).toBe(false);
+    expect(recordPointsTo(record("CNAME", "api.elb.example."), lead)).toBe(true);
+    expect(answerPointsTo(answer(["CNAME", "api.elb.example"], ["A", "10.1.0.9"]), lead)).toBe(true);
+    expect(answerPointsTo(answer(["A", "10.1.0.9"]), lead)).toBe(false);
   });
 
   it("that is not there leads nowhere", () => {
-    expect(leadOf({ balancer: "other" }, facts)).toBeNull();
+    expect(resolveTarget({ balancer: "other" }, facts)).toBeNull();
   });
 });

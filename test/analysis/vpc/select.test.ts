@@ -1,9 +1,14 @@
 import { describe, expect, it } from "vitest";
-import { instanceIdOf, placesKnown, workersOf, type WorkerQuestion } from "../../../analysis/vpc/select.ts";
+import {
+  instanceIdOf,
+  providerIdsKnown,
+  workersOf,
+  type WorkerSelector,
+} from "../../../analysis/vpc/select.ts";
 import { inventory, node } from "../facts.ts";
 import { account, instance, TAG, vpc, worker } from "./aws.ts";
 
-const OLD: WorkerQuestion = { vpc: "old", clusterTag: TAG };
+const OLD: WorkerSelector = { vpc: "old", clusterTag: TAG };
 
 it.each([
   ["aws:///eu-central-1a/i-0123", "i-0123"],
@@ -39,7 +44,7 @@ describe("workers of a VPC", () => {
       instance("i-7", "old", { state: "stopped" }),
     ],
   });
-  const idsOf = (question: WorkerQuestion): string[] =>
+  const idsOf = (question: WorkerSelector): string[] =>
     workersOf(world, aws, question).workers.map((one) => one.instance.id);
 
   it("are found by the instance's VPC and tag, without the control plane", () => {
@@ -66,6 +71,8 @@ describe("workers of a VPC", () => {
 });
 
 it("nobody knows who is where without provider ids", () => {
-  expect(placesKnown(inventory({ nodes: [worker("i-1"), node("old-1")] }))).toBe(false);
-  expect(placesKnown(inventory({ nodes: [worker("i-1"), node("bare", { providerId: null })] }))).toBe(true);
+  expect(providerIdsKnown(inventory({ nodes: [worker("i-1"), node("old-1")] }))).toBe(false);
+  expect(providerIdsKnown(inventory({ nodes: [worker("i-1"), node("bare", { providerId: null })] }))).toBe(
+    true,
+  );
 });

@@ -13,7 +13,7 @@ import type {
   SpreadConstraint,
 } from "../analysis/inventory.ts";
 
-export function neighbourFacts({
+export function podAffinityFacts({
   metadata,
   spec,
 }: V1Pod): Required<Pick<PodFacts, "affinity" | "antiAffinity" | "spread">> {

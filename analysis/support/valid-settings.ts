@@ -1,10 +1,10 @@
 /** Supports rules on a partly invalid config. Reading a missing or malformed setting throws (config/sound.ts). */
 
 /** A rule read an invalid setting, so it cannot run until that setting is fixed. */
-export class Broken extends Error {}
+export class InvalidSetting extends Error {}
 
 /** Like `flatMap`, but skips items that throw `Broken`, so that one invalid item does not hide the others. */
-export function eachSound<One, Result>(
+export function flatMapValid<One, Result>(
   all: readonly One[],
   judge: (one: One, index: number) => readonly Result[],
 ): Result[] {
@@ -14,7 +14,7 @@ export function eachSound<One, Result>(
       const one = all[index];
       return one === undefined ? [] : judge(one, index);
     } catch (error) {
-      if (error instanceof Broken) return [];
+      if (error instanceof InvalidSetting) return [];
       throw error;
     }
   });

@@ -1,7 +1,7 @@
 /** Retries transient errors: short outages and throttling of the API server or AWS. */
 import { defineRule, type Finding } from "../analysis/finding.ts";
 import { ApiError, UnreachableError } from "./api.ts";
-import { ConnectError, unreachable } from "./connect.ts";
+import { ConnectError, connectionFinding } from "./connect.ts";
 import { pause } from "./interrupt.ts";
 
 export const CLUSTER_NOT_READY = defineRule({
@@ -21,10 +21,10 @@ export interface Waiter {
 /** How long a call is retried. `kubeadm upgrade apply` takes a single API server down for two minutes. */
 const LIMIT_SECONDS = 180;
 
-export const passes = (error: unknown): error is Error => awayFor(error) !== undefined;
+export const isTransient = (error: unknown): error is Error => transientFinding(error) !== undefined;
 
 /** Retries `work` after transient errors until the time limit. The work must be idempotent. */
-export async function patiently<T>(
+export async function withRetries<T>(
   context: Waiter,
   work: () => Promise<T>,
   pauseMs = 1_000,
@@ -36,7 +36,7 @@ export async function patiently<T>(
     try {
       return await work();
     } catch (error) {
-      if (!passes(error) || context.now().getTime() > until) throw error;
+      if (!isTransient(error) || context.now().getTime() > until) throw error;
       if (error.message !== reported) context.progress(`waiting: ${error.message}`);
       reported = error.message;
       await pause(pauseMs, context.signal);
@@ -45,10 +45,10 @@ export async function patiently<T>(
 }
 
 /** The finding for a transient error; undefined if waiting will not help. */
-export function awayFor(error: unknown): Finding | undefined {
+export function transientFinding(error: unknown): Finding | undefined {
   // For example, AWS is unreachable or throttling.
   if (error instanceof ConnectError) return error.finding.severity === "hold" ? error.finding : undefined;
-  return error instanceof UnreachableError ? unreachable(error) : notReady(error);
+  return error instanceof UnreachableError ? connectionFinding(error) : notReady(error);
 }
 
 /** An API server returns 5xx while it starts or etcd has no leader, and 429 when it is overloaded. */

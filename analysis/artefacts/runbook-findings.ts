@@ -72,7 +72,7 @@ const RUNBOOK_TARGET = defineRule({
   repair: "add the full version",
 });
 
-export function checkRunbook(text: string, { nodes, target }: RunbookExpectation): Finding[] {
+export function runbookFindings(text: string, { nodes, target }: RunbookExpectation): Finding[] {
   const findings: Finding[] = [];
   const bytes = new TextEncoder().encode(text).length;
   if (bytes <= MIN_BYTES) {
@@ -84,13 +84,13 @@ export function checkRunbook(text: string, { nodes, target }: RunbookExpectation
     if (!sentences.some((sentence) => patterns.every((pattern) => pattern.test(sentence))))
       findings.push(RUNBOOK_SENTENCE("runbook", `does not say ${what}`, { repair }));
   }
-  const missing = nodes.filter((name) => !namesWord(text, name));
+  const missing = nodes.filter((name) => !containsWord(text, name));
   if (missing.length > 0) {
     findings.push(RUNBOOK_NODES("runbook", `does not name ${missing.join(", ")}`));
   }
   const version = readVersion(target);
   const written = version.ok ? formatVersion(version.version).replace(/^v/, "") : target;
-  if (!namesWord(text.replace(/\bv(?=[0-9])/g, ""), written)) {
+  if (!containsWord(text.replace(/\bv(?=[0-9])/g, ""), written)) {
     findings.push(
       RUNBOOK_TARGET("runbook", `does not name the target version ${target}`, {
         repair: `name it in full: v${written}`,
@@ -150,7 +150,7 @@ const sentencesOf = (text: string): string[] =>
     .flatMap((block) => block.replace(/\s+/g, " ").split(/(?<=[.!?]) /));
 
 /** Matches whole words only: `node-1` does not match `node-10`, and `1.35.1` does not match `1.35.10`. */
-export function namesWord(text: string, word: string): boolean {
+export function containsWord(text: string, word: string): boolean {
   const escaped = word.replace(/[.*+?^${}()|[\]\\]/g, "\\$&");
   return new RegExp(`(?<![A-Za-z0-9._-])${escaped}(?![A-Za-z0-9_-]|\\.[A-Za-z0-9])`).test(text);
 }

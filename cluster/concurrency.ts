@@ -1,5 +1,5 @@
 /** Maps items with limited concurrency and keeps their order. No new work starts after the first error. */
-export async function sideBySide<Item, Result>(
+export async function mapConcurrently<Item, Result>(
   items: readonly Item[],
   atOnce: number,
   work: (item: Item) => Promise<Result>,

@@ -1,6 +1,6 @@
 /** The stack's state. Pulumi does not pass it to a program, so it is read with `pulumi stack export`. */
 import { defineRule, type Finding } from "../analysis/finding.ts";
-import { openCreateFindings } from "../analysis/recovery/pending.ts";
+import { pendingCreateFindings } from "../analysis/recovery/pending.ts";
 import { readState } from "../analysis/recovery/state.ts";
 import { nameInUrn } from "../analysis/support/urn.ts";
 import { ProcessError } from "../cluster/process.ts";
@@ -33,7 +33,7 @@ export async function readStackState(
     const state = readState(await engine.exported());
     const inAws = state.resources.filter(({ type }) => type.startsWith("aws:"));
     return {
-      findings: openCreateFindings(state, stack),
+      findings: pendingCreateFindings(state, stack),
       names: new Set(state.resources.map(({ urn }) => nameInUrn(urn))),
       recorded: new Map(inAws.map(({ urn, outputs = {} }) => [nameInUrn(urn), outputs])),
     };

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { ProcessError } from "../../cluster/process.ts";
 import type { StackEngine } from "../../cluster/pulumi.ts";
-import { readStackState } from "../../plans/pending.ts";
+import { readStackState } from "../../plans/state.ts";
 import { COMMAND, FakeEngine, VPC, wire, type Wire } from "../commands/recover-kit.ts";
 
 const pendingFindings = async (...args: Parameters<typeof readStackState>) =>

@@ -16,7 +16,7 @@ export interface StageReport {
   readonly undecided: readonly Finding[];
 }
 
-export function tell(plan: Plan, transition: Transition, world: World): StageReport {
+export function reportStage(plan: Plan, transition: Transition, world: World): StageReport {
   const stage = plan.stages[transition.target];
   if (stage === undefined) throw new RangeError(`no stage of index ${transition.target}`);
   const title = `stage '${stage.name}' (${transition.target + 1} of ${plan.stages.length})`;

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { Requirement } from "../../analysis/conditions/index.ts";
 import type { Plan } from "../../plans/plan.ts";
 import type { Stage } from "../../plans/stage.ts";
-import { tell } from "../../plans/tell.ts";
+import { reportStage } from "../../plans/report.ts";
 import type { Transition } from "../../plans/transition.ts";
 import { inventory, node } from "../analysis/facts.ts";
 import { stage, WAY_BACK } from "./stages.ts";
@@ -41,7 +41,7 @@ const sick = inventory({ nodes: [node("old-1", { ready: false })] });
 
 describe("a stage that is entered", () => {
   const told = (gate: Requirement[], seen = inventory(), more: Partial<Stage> = {}) =>
-    tell(planOf([stage("a"), stage("b", true, { gate, check: [ready], forecast, ...more })]), to(1), {
+    reportStage(planOf([stage("a"), stage("b", true, { gate, check: [ready], forecast, ...more })]), to(1), {
       inventory: seen,
     });
 
@@ -71,7 +71,7 @@ describe("a stage that is entered", () => {
 
   it("goes on with one that was begun", () => {
     const plan = planOf([stage("a"), stage("b")]);
-    expect(tell(plan, to(1, { resumes: true }), { inventory: inventory() }).lines[0]).toBe(
+    expect(reportStage(plan, to(1, { resumes: true }), { inventory: inventory() }).lines[0]).toBe(
       "Resumes stage 'b' (2 of 2): Does b.",
     );
   });
@@ -114,7 +114,7 @@ describe("a stage that is entered", () => {
 
 describe("a stack that stands still", () => {
   it("is told what comes next", () => {
-    const told = tell(planOf([stage("a"), stage("b")]), to(0, { kind: "settled" }), {
+    const told = reportStage(planOf([stage("a"), stage("b")]), to(0, { kind: "settled" }), {
       inventory: inventory(),
     });
     expect(told.lines).toEqual([
@@ -125,13 +125,13 @@ describe("a stack that stands still", () => {
   });
 
   it("is told that it is at the end", () => {
-    const told = tell(planOf([stage("a")]), to(0, { kind: "settled" }), { inventory: inventory() });
+    const told = reportStage(planOf([stage("a")]), to(0, { kind: "settled" }), { inventory: inventory() });
     expect(told.lines).toContain("  This is the last stage.");
   });
 
   it("is warned when what was checked does not hold any more; what was not read is no drift", () => {
     const stages = [stage("a", true, { check: [ready, etcd, exists] })];
-    const told = tell(planOf(stages), to(0, { kind: "settled" }), { inventory: sick });
+    const told = reportStage(planOf(stages), to(0, { kind: "settled" }), { inventory: sick });
     expect(told.warnings.map((one) => one.code)).toEqual(["NODE-NOT-READY", "NODE-UNKNOWN"]);
     expect(told.refusals).toEqual([]);
   });
@@ -142,7 +142,7 @@ describe("a way back", () => {
   const undo = [...stages.slice(1)].reverse();
 
   it("is told stage by stage, in the order in which it is undone", () => {
-    const told = tell(planOf(stages), to(0, { kind: "back", undo }), { inventory: inventory() });
+    const told = reportStage(planOf(stages), to(0, { kind: "back", undo }), { inventory: inventory() });
     expect(told.lines).toEqual([
       "Goes back to stage 'a' (1 of 3), undoing these stages in order:",
       "    c: c is undone",
@@ -153,7 +153,7 @@ describe("a way back", () => {
   });
 
   it("is told as one that goes on", () => {
-    const told = tell(planOf(stages), to(0, { kind: "back", resumes: true, undo }), {
+    const told = reportStage(planOf(stages), to(0, { kind: "back", resumes: true, undo }), {
       inventory: inventory(),
     });
     expect(told.lines[0]).toMatch(/^Resumes going back to stage 'a'/);

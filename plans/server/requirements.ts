@@ -4,7 +4,7 @@ import type { MachineRef } from "../../cluster/talos/machines.ts";
 import { drainAllowed, nodesReady, workloadsReady } from "../requirements.ts";
 import type { Settings } from "./settings.ts";
 
-export class Demands {
+export class Requirements {
   readonly #settings: Settings;
 
   constructor(settings: Settings) {

@@ -24,7 +24,7 @@ export type Find = (
   resources: readonly Named[],
 ) => Promise<ReadonlyMap<string, readonly Candidate[] | string>>;
 
-export async function strangerFindings(
+export async function unadoptedWorkerFindings(
   settings: Settings,
   known: ReadonlySet<string>,
   stack: string,

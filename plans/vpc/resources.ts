@@ -1,6 +1,6 @@
 /** Declares the resources of plan `vpc` for a stage's shape. */
 import type * as pulumi from "@pulumi/pulumi";
-import type { PlaceName } from "../../analysis/vpc/groups.ts";
+import type { VpcSide } from "../../analysis/vpc/groups.ts";
 import { Provider } from "../../components/aws.ts";
 import { DnsRecords } from "../../components/dns-records.ts";
 import { Network } from "../../components/network.ts";
@@ -22,13 +22,13 @@ import { adoptsWorkers, shapeAt, type Shape } from "./shape.ts";
  * @param userData  the workers' template; null for the default
  * @param memberUserData  the templates of the control plane's machines, if they move
  */
-export function declareStanding(
+export function declareResources(
   settings: Settings,
   userData: string | null,
   declaration: Declaration,
   memberUserData: MemberTemplates = DEFAULT_TEMPLATES,
 ): readonly pulumi.Resource[] {
-  const { stage, provider, begun, after } = declaration;
+  const { stage, provider, afterRecord: begun, after } = declaration;
   const order = new StageOrder(settings.config);
   const shape = shapeAt(stage.name, order, settings.config.finish?.oldNetwork);
   // This may refuse, so it comes before the first AWS resource.
@@ -57,7 +57,7 @@ export function declareStanding(
 
 /** The VPCs and their peering. */
 class Vpcs {
-  readonly networks: Readonly<Partial<Record<PlaceName, Network>>>;
+  readonly networks: Readonly<Partial<Record<VpcSide, Network>>>;
   readonly peering: Peering | null;
   readonly #settings: Settings;
 
@@ -77,7 +77,7 @@ class Vpcs {
     return parts.flatMap((part) => part?.resources ?? []);
   }
 
-  #network(side: PlaceName, { protects }: Shape, options: pulumi.ComponentResourceOptions): Network {
+  #network(side: VpcSide, { protects }: Shape, options: pulumi.ComponentResourceOptions): Network {
     const { config } = this.#settings;
     const { name, cidrs, zones, natGateways: nat } = config[side];
     return new Network(
