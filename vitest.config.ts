@@ -44,10 +44,10 @@ export default defineConfig({
           name: "fast",
           include: ["test/**/*.test.ts"],
           exclude: ["test/**/*.{real,plan,scale}.test.ts", ...PARTS, ALONE],
-          // What files import is loaded once, which was half of the work. So whoever changes what is global puts it back.
+          // Sharing loaded modules halves the work. A test that changes a global must restore it.
           isolate: false,
-          // On a machine where something else runs as well a process may take seconds to start.
-          testTimeout: 30_000,
+          // A process may take seconds to start while labs are running.
+          testTimeout: 60_000,
           hookTimeout: 30_000,
         },
       },
@@ -56,7 +56,7 @@ export default defineConfig({
           name: "parts",
           include: [...PARTS, ALONE],
           exclude: ["test/**/*.real.test.ts"],
-          testTimeout: 30_000,
+          testTimeout: 60_000,
           hookTimeout: 30_000,
         },
       },
@@ -72,6 +72,8 @@ export default defineConfig({
         test: {
           name: "real",
           include: ["test/**/*.real.test.ts"],
+          maxWorkers: 3,
+          sequence: { groupOrder: 1 },
           testTimeout: 300_000,
           hookTimeout: 120_000,
         },
@@ -81,7 +83,7 @@ export default defineConfig({
           name: "scale",
           include: ["test/**/*.scale.test.ts"],
           // Alone, because it fills two cores.
-          sequence: { groupOrder: 1 },
+          sequence: { groupOrder: 2 },
           testTimeout: 3_600_000,
         },
       },

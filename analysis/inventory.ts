@@ -305,3 +305,6 @@ export interface WorkloadFacts {
   /** The Deployment that owns a ReplicaSet. */
   readonly controller: Owner | null;
 }
+
+export const podKey = ({ namespace, name }: Pick<PodFacts, "namespace" | "name">): string =>
+  `${namespace}/${name}`;

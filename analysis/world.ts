@@ -1,22 +1,10 @@
 /** The facts that conditions and checks judge. An optional field is undefined if it was not read. */
 import type { AwsFacts, DnsAnswer, InterfaceFacts, NamedFacts, VpcDependentFacts } from "./aws.ts";
 import type { EngineStep } from "./engine/step.ts";
-import type { KubeadmFacts, Member, SnapshotFacts } from "./etcd/facts.ts";
+import type { EtcdMemberFacts, KubeadmFacts, Member, SnapshotFacts } from "./etcd/facts.ts";
 import type { Inventory } from "./inventory.ts";
 import type { LoadFacts, MachineConfigFacts, TalosFacts, TokenFacts } from "./server/facts.ts";
 import type { RangeSettings } from "./vpc/settings.ts";
-
-export interface EtcdMemberFacts {
-  readonly endpoint: string;
-  readonly clusterId: string;
-  readonly isLearner: boolean;
-  readonly errors: readonly string[];
-  readonly version?: string;
-  /** In hexadecimal. */
-  readonly memberId?: string;
-  /** The index of the last entry that the member knows to be committed. */
-  readonly raftIndex?: number;
-}
 
 export interface Artefact {
   readonly text: string;

@@ -12,7 +12,7 @@ import { joinMember } from "./etcd/join-member.ts";
 import { leaveMember } from "./etcd/leave-member.ts";
 import { releaseMember } from "./etcd/release-member.ts";
 import { settleMember } from "./etcd/settle-member.ts";
-import { snapshot } from "./etcd/snapshot.ts";
+import { snapshot } from "./snapshot/index.ts";
 import { check, gate } from "./gates/judge.ts";
 import { upgradeControlPlane } from "./kubeadm/upgrade-control-plane.ts";
 import { upgradeNodes } from "./kubeadm/upgrade-nodes.ts";

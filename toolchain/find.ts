@@ -2,8 +2,7 @@
 import { accessSync, constants, realpathSync, statSync } from "node:fs";
 import { homedir } from "node:os";
 import { delimiter, join, resolve } from "node:path";
-import { cacheOf, lookInCache, setting } from "./cache.ts";
-import type { Cache } from "./cache.ts";
+import { cacheOf, lookInCache, setting, type Cache } from "./cache.ts";
 import type { Pin, ToolId } from "./pins.ts";
 import { ProbeMemory } from "./probe.ts";
 

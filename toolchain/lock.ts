@@ -9,8 +9,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { makeFolder } from "./cache.ts";
 import { cacheFailure, errorCode } from "./errors.ts";
-import { ownProcess, stateOf } from "./process.ts";
-import type { Owner } from "./process.ts";
+import { ownProcess, stateOf, type Owner } from "./process.ts";
 
 const pollMs = 200;
 const heartbeatMs = 10_000;

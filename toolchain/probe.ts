@@ -4,13 +4,11 @@ import type { ChildProcess } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { readFile, rename, stat, writeFile } from "node:fs/promises";
 import { dirname } from "node:path";
-import { makeFolder } from "./cache.ts";
-import type { Cache } from "./cache.ts";
+import { makeFolder, type Cache } from "./cache.ts";
 import type { VersionQuery } from "./pins.ts";
 import { askPluginVersion } from "./plugin-version.ts";
 import { killGroup, ownProcess } from "./process.ts";
-import { parseVersion } from "./versions.ts";
-import type { Version } from "./versions.ts";
+import { parseVersion, type Version } from "./versions.ts";
 
 /** Generous: the first start of a 100 MB program from a cold disk of a busy machine. */
 const usualLimitMs = 10_000;

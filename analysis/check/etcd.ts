@@ -2,7 +2,8 @@
 import { ETCD_CLUSTERS } from "../etcd/health.ts";
 import { defineRule, type Finding } from "../finding.ts";
 import { missingParts } from "../parts.ts";
-import type { EtcdMemberFacts, World, WorldWith } from "../world.ts";
+import type { EtcdMemberFacts } from "../etcd/facts.ts";
+import type { World, WorldWith } from "../world.ts";
 import { quorumFindings, type QuorumStep } from "../etcd/quorum.ts";
 import { etcdToolFindings } from "../etcd/tools.ts";
 import { snapshotFindings, LONGEST_AGE_MINUTES } from "../etcd/snapshot.ts";

@@ -2,10 +2,10 @@
 import { z } from "zod";
 import { budgetFindings } from "../budgets/findings.ts";
 import { comebackFindings } from "../placement/comeback.ts";
-import { drainFindings, podKey } from "../drain/filters.ts";
+import { drainFindings } from "../drain/filters.ts";
+import { podKey, type Inventory, type PodFacts } from "../inventory.ts";
 import { bucketsOn } from "../drain/on-nodes.ts";
 import { defineRule, UNDECIDED, type Finding } from "../finding.ts";
-import type { Inventory, PodFacts } from "../inventory.ts";
 import { webhookFindings } from "../traffic/webhooks.ts";
 import { condition } from "./condition.ts";
 

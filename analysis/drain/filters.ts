@@ -5,7 +5,7 @@
  */
 
 import { defineRule, type Finding } from "../finding.ts";
-import type { PodFacts, WorkloadFacts } from "../inventory.ts";
+import { podKey, type PodFacts, type WorkloadFacts } from "../inventory.ts";
 import { Owners } from "../workloads/owners.ts";
 import { didYouMean } from "../support/suggest.ts";
 
@@ -72,9 +72,6 @@ export interface DrainBuckets {
   /** The pods in `skip` that the drain must wait for. */
   readonly waitFor: readonly PodDecision[];
 }
-
-export const podKey = ({ namespace, name }: Pick<PodFacts, "namespace" | "name">): string =>
-  `${namespace}/${name}`;
 
 /** A stop ends the chain. Objections are collected, so that the user sees all of them before acknowledging the pod. */
 type Verdict =

@@ -1,9 +1,8 @@
 /** The load that a drain adds to the remaining nodes, and how many pods start on them at the same time. */
 
-import { podKey } from "./filters.ts";
+import { podKey, type Inventory, type NodeFacts, type Resources } from "../inventory.ts";
 import type { Forecast } from "./forecast.ts";
 import { durationText } from "./forecast-text.ts";
-import type { Inventory, NodeFacts, Resources } from "../inventory.ts";
 import { fraction, NO_CAPACITY, plus, usageOf, usesCapacity } from "../placement/capacity.ts";
 import { counted } from "../support/text.ts";
 

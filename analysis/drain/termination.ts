@@ -1,8 +1,7 @@
 /** Pods that may be evicted, but whose termination is slow, never finishes, or causes an outage. */
 import { unprotectedPods } from "../budgets/budgets.ts";
-import { podKey } from "./filters.ts";
+import { podKey, type Inventory, type PodFacts } from "../inventory.ts";
 import { defineRule, type Finding } from "../finding.ts";
-import type { Inventory, PodFacts } from "../inventory.ts";
 import { persistentClaims, VolumeIndex } from "../placement/obstacles.ts";
 import { Owners, ownerText, type TopOwner } from "../workloads/owners.ts";
 

@@ -12,8 +12,8 @@ import {
   neverAllows,
   unhealthyPolicy,
 } from "../budgets/budgets.ts";
-import { classifyPods, podKey } from "./filters.ts";
-import type { BudgetFacts, Inventory, PodFacts } from "../inventory.ts";
+import { classifyPods } from "./filters.ts";
+import { podKey, type BudgetFacts, type Inventory, type PodFacts } from "../inventory.ts";
 import { Owners } from "../workloads/owners.ts";
 import { NodeBoundVolumes, ReplicatedWorkloads, podsToKeep } from "../budgets/unprotected.ts";
 

@@ -42,3 +42,15 @@ export interface KubeadmFacts {
   /** The names in `etcd.local.extraArgs`. */
   readonly etcdFlags: readonly string[];
 }
+
+export interface EtcdMemberFacts {
+  readonly endpoint: string;
+  readonly clusterId: string;
+  readonly isLearner: boolean;
+  readonly errors: readonly string[];
+  readonly version?: string;
+  /** In hexadecimal. */
+  readonly memberId?: string;
+  /** The index of the last entry that the member knows to be committed. */
+  readonly raftIndex?: number;
+}

@@ -1,7 +1,6 @@
 /** Decides whether etcd is healthy enough for one of its members to be stopped. */
-import type { EtcdMemberFacts } from "../world.ts";
+import type { EtcdMemberFacts, Member } from "./facts.ts";
 import { defineRule, type Finding } from "../finding.ts";
-import type { Member } from "./facts.ts";
 
 export interface SeenMembers {
   /** The output of `etcdctl member list`. */

@@ -2,7 +2,7 @@
  * A member that moves starts from the configured image. If that image has another etcd, the move is also an upgrade. This shows
  * only after the first member has moved, and etcd runs with mixed versions, so it is a warning.
  */
-import type { EtcdMemberFacts } from "../world.ts";
+import type { EtcdMemberFacts } from "./facts.ts";
 import { defineRule, type Finding } from "../finding.ts";
 import { formatMinor, readVersion } from "../versions/versions.ts";
 

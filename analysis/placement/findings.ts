@@ -1,7 +1,6 @@
 /** Checks whether the pods that a drain evicts fit on the remaining nodes. */
-import { podKey } from "../drain/filters.ts";
+import { podKey, type Inventory, type NodeFacts, type PodFacts } from "../inventory.ts";
 import { defineRule, type Finding } from "../finding.ts";
-import type { Inventory, NodeFacts, PodFacts } from "../inventory.ts";
 import { obstacle, onceReady, VolumeIndex } from "./obstacles.ts";
 import { placePods, type Unplaced } from "./placement.ts";
 import { preemptionFindings } from "./preemption-findings.ts";

@@ -1,7 +1,13 @@
 /** Reasons why a pod cannot run on a node even if the node is empty: taints, selectors and volume affinity. */
 import { tolerates } from "./comeback.ts";
-import { podKey } from "../drain/filters.ts";
-import type { Inventory, NodeFacts, PodFacts, Taint, VolumeFacts } from "../inventory.ts";
+import {
+  podKey,
+  type Inventory,
+  type NodeFacts,
+  type PodFacts,
+  type Taint,
+  type VolumeFacts,
+} from "../inventory.ts";
 import { matchesNodeSelector, matchesTerms, termsText } from "../workloads/node-affinity.ts";
 
 /** Why the pod cannot run on the node; null if it can. */

@@ -10,9 +10,8 @@
 import { needsOn, fitting, whyUnplaced, type PodNeeds } from "./pod-needs.ts";
 import { Constraints } from "./constraints.ts";
 import { candidatesOf, minus, usageOf, tightest, type Candidate } from "./capacity.ts";
-import { podKey } from "../drain/filters.ts";
+import { podKey, type Inventory, type NodeFacts, type PodFacts, type Resources } from "../inventory.ts";
 import { driverOf } from "./node-usage.ts";
-import type { Inventory, NodeFacts, PodFacts, Resources } from "../inventory.ts";
 import { VolumeIndex } from "./obstacles.ts";
 import { placeByPriority, priorityOf, type Preemption } from "./preemption.ts";
 

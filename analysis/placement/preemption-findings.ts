@@ -1,5 +1,5 @@
 /** Reports pods on the remaining nodes that would be preempted by evicted pods of higher priority. */
-import { podKey } from "../drain/filters.ts";
+import { podKey } from "../inventory.ts";
 import { defineRule, type Finding } from "../finding.ts";
 import { priorityOf, type Preemption, type Victim } from "./preemption.ts";
 

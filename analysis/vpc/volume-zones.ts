@@ -3,9 +3,15 @@
  * is bound to a zone, not to a VPC, so it can move if the new VPC has that zone.
  */
 
-import { podKey } from "../drain/filters.ts";
+import {
+  podKey,
+  type Inventory,
+  type NodeTerm,
+  type PodFacts,
+  type Taint,
+  type VolumeFacts,
+} from "../inventory.ts";
 import { defineRule, type Finding } from "../finding.ts";
-import type { Inventory, NodeTerm, PodFacts, Taint, VolumeFacts } from "../inventory.ts";
 import { isZoneKey, matchesTerms, termsText, ZONE_LABEL } from "../workloads/node-affinity.ts";
 import { untolerated, VolumeIndex } from "../placement/obstacles.ts";
 

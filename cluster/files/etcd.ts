@@ -1,6 +1,5 @@
 /** Reads etcd's members from etcdctl's output: the member list, joined with each endpoint's status and health. */
-import type { EtcdMemberFacts } from "../../analysis/world.ts";
-import type { Member } from "../../analysis/etcd/facts.ts";
+import type { EtcdMemberFacts, Member } from "../../analysis/etcd/facts.ts";
 import { commandFor } from "../../analysis/parts.ts";
 import { plainEndpoint } from "../../analysis/support/hosts.ts";
 import { isObject } from "../../analysis/support/json.ts";

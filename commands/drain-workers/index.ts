@@ -8,7 +8,7 @@ import type { AwsSide } from "../../cluster/aws/side.ts";
 import { withAws } from "../runtime/aws.ts";
 import { defineCommand, Refusal, type Context, type Outcome } from "../runtime/context.ts";
 import { Journal } from "../runtime/journal.ts";
-import { FreshSnapshot } from "../etcd/fresh-snapshot.ts";
+import { FreshSnapshot } from "../snapshot/fresh.ts";
 import { withRetries } from "../../cluster/retry.ts";
 import { assertDrainPossible, suspendProcesses } from "./preflight.ts";
 import type { TerminationEntry, TerminationSubject } from "./termination-steps.ts";
@@ -110,7 +110,7 @@ function outcomeOf(spec: DrainWorkersSpec, passes: readonly Pass[], file: string
   if (first === undefined)
     return { summary: `${selection} has no worker to drain`, seen: { vpc: spec.vpc, workers } };
   const seconds = passes.reduce((sum, { report }) => sum + report.seconds, 0);
-  const evicted = passes.at(-1)?.report.evicted ?? 0;
+  const evicted = passes.reduce((sum, { report }) => sum + report.evicted, 0);
   const terminated = workers.filter((one) => one.reached("removed")).length;
   const left = workers.filter((one) => !one.reached("removed")).map(({ name }) => name);
   return {

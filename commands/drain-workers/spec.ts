@@ -3,7 +3,7 @@ import { z } from "zod";
 import { GroupsBySide } from "../../analysis/conditions/vpc/selection.ts";
 import { AwsAccess } from "../../cluster/aws/access.ts";
 import { DrainSpec } from "../drain/index.ts";
-import { FreshSpec } from "../etcd/fresh-snapshot.ts";
+import { FreshSpec } from "../snapshot/fresh.ts";
 
 export const DrainWorkersSpec = DrainSpec.omit({ nodes: true })
   .extend({

@@ -1,5 +1,5 @@
 /** Builds the output of `kubectl drain` from the journal, so that it is complete even if the drain took several runs. */
-import { podKey } from "../../analysis/drain/filters.ts";
+import { podKey } from "../../analysis/inventory.ts";
 import type { EvictionEntry, Journal } from "../runtime/journal.ts";
 import type { DrainView } from "./view.ts";
 

@@ -15,7 +15,7 @@ import { TalosAccess, Talosctl } from "../../cluster/talos/talosctl.ts";
 import { MachineReset } from "../machines/reset.ts";
 import { defineCommand, Refusal, type Context, type Outcome } from "../runtime/context.ts";
 import { holdsSteadily } from "../runtime/steady.ts";
-import { FreshSnapshot, FreshSpec } from "./fresh-snapshot.ts";
+import { FreshSnapshot, FreshSpec } from "../snapshot/fresh.ts";
 
 const Spec = z.strictObject({
   talos: TalosAccess,

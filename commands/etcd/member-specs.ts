@@ -4,7 +4,7 @@ import { SteadySpec } from "../../analysis/documents/steady.ts";
 import { MemberGroups } from "../../analysis/etcd/machines.ts";
 import { AwsAccess } from "../../cluster/aws/access.ts";
 import { EtcdAccess } from "../../cluster/etcd/tool.ts";
-import { FreshSpec } from "./fresh-snapshot.ts";
+import { FreshSpec } from "../snapshot/fresh.ts";
 
 /** A member has Auto Scaling groups of one instance each, and a data volume. */
 const Member = z.strictObject({

@@ -28,7 +28,7 @@ import { withAws } from "../runtime/aws.ts";
 import { defineCommand, Refusal, type Context, type Outcome } from "../runtime/context.ts";
 import { Journal } from "../runtime/journal.ts";
 import { waitOrRefuse } from "../runtime/steady.ts";
-import { FreshSnapshot } from "./fresh-snapshot.ts";
+import { FreshSnapshot } from "../snapshot/fresh.ts";
 import { ReleaseSpec } from "./member-specs.ts";
 
 export type Etcd = Pick<EtcdTool, "status" | "list" | "members" | "moveLeader" | "movePeer">;

@@ -15,7 +15,7 @@ import { annotateNode } from "../../cluster/actions.ts";
 import { readInventory } from "../../cluster/inventory.ts";
 import { readKubeadmConfig } from "../../cluster/kubeadm.ts";
 import { withRetries } from "../../cluster/retry.ts";
-import { FreshSnapshot, FreshSpec } from "../etcd/fresh-snapshot.ts";
+import { FreshSnapshot, FreshSpec } from "../snapshot/fresh.ts";
 import { defineCommand, Refusal, type Context } from "../runtime/context.ts";
 import { holdsSteadily } from "../runtime/steady.ts";
 import { awaitRestartable, staticPodFindings } from "./health.ts";

@@ -10,7 +10,7 @@ import { uncordon } from "../../cluster/actions.ts";
 import { readInventory } from "../../cluster/inventory.ts";
 import { withRetries } from "../../cluster/retry.ts";
 import { drainNodes, DrainSpec } from "../drain/index.ts";
-import { FreshSnapshot, FreshSpec } from "../etcd/fresh-snapshot.ts";
+import { FreshSnapshot, FreshSpec } from "../snapshot/fresh.ts";
 import { defineCommand, Refusal, type Context } from "../runtime/context.ts";
 import { holdsSteadily, type SteadyResult } from "../runtime/steady.ts";
 import { awaitRestartable, staticPodFindings } from "./health.ts";

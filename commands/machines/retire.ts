@@ -5,7 +5,7 @@ import { RESET_AT } from "../../analysis/conditions/server/volumes.ts";
 import { SteadySpec } from "../../analysis/documents/steady.ts";
 import { MachineRef } from "../../cluster/talos/machines.ts";
 import { TalosAccess } from "../../cluster/talos/talosctl.ts";
-import { FreshSnapshot, FreshSpec } from "../etcd/fresh-snapshot.ts";
+import { FreshSnapshot, FreshSpec } from "../snapshot/fresh.ts";
 import { defineCommand, Refusal } from "../runtime/context.ts";
 import { MachineReset } from "./reset.ts";
 

@@ -161,6 +161,7 @@ const NO_CONFIG = FILE_MISSING("Pulumi.STACK.yaml", "is not among the files");
 function withFileAndLine(finding: Finding, { locationOf }: ReadFiles, positions: Lines): ReportedFinding {
   const { code, severity, subject, message, rule, repair } = finding;
   const location: FileLocation | null = isLocated(finding) ? finding.location : locationOf(subject);
+  // eslint-disable-next-line no-restricted-syntax -- This copies a finding with exactly the keys of the JSON report.
   return {
     code,
     severity,

@@ -9,12 +9,10 @@ import { copyFile, mkdir, readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { execa } from "execa";
 import { installAws, type InstalledAws } from "../plugins/aws/index.ts";
-import { installPlugins } from "../plugins/install.ts";
-import type { InstalledPlugins } from "../plugins/install.ts";
+import { installPlugins, type InstalledPlugins } from "../plugins/install.ts";
 import { ensure, ensureAwsProvider } from "../../toolchain/index.ts";
 import { engineEnvironment } from "./environment.ts";
-import { parseEvents } from "./events.ts";
-import type { EngineEvent } from "./events.ts";
+import { parseEvents, type EngineEvent } from "./events.ts";
 
 export interface EngineOptions {
   /** The folder with Pulumi.yaml. */

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { comebackFindings, tolerates } from "../../analysis/placement/comeback.ts";
-import { classifyPods, drainFindings, podKey } from "../../analysis/drain/filters.ts";
-import type { PodFacts, Taint, Toleration } from "../../analysis/inventory.ts";
+import { classifyPods, drainFindings } from "../../analysis/drain/filters.ts";
+import { podKey, type PodFacts, type Taint, type Toleration } from "../../analysis/inventory.ts";
 import { deployment, inventory, node, pod, toleration, workload } from "./facts.ts";
 
 const owner = (kind: string, name: string) => ({ kind, name, uid: `uid-${kind}-${name}` });

@@ -2,9 +2,8 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { allowedDisruptions, desiredHealthy } from "../../analysis/budgets/budgets.ts";
 import { type Forecast, type ForecastSettings, forecastDrain, waves } from "../../analysis/drain/forecast.ts";
-import { podKey } from "../../analysis/drain/filters.ts";
+import { podKey, type BudgetFacts, type Inventory } from "../../analysis/inventory.ts";
 import { forecastText, durationText } from "../../analysis/drain/forecast-text.ts";
-import type { BudgetFacts, Inventory } from "../../analysis/inventory.ts";
 import { budget, deployment, inventory, node, pod, select, status, workload } from "./facts.ts";
 
 const settings = (more: Partial<ForecastSettings> = {}): ForecastSettings => ({

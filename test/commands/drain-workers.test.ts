@@ -243,8 +243,10 @@ describe.concurrent("what joins or never joined", () => {
       aws.worker("old-9", "old");
       fake.pod("web-0", "old-9");
     };
+    fake.pod("db-0", "old-1");
     const context = drainContext(here);
-    await drainOld(context, here);
+    const { seen } = await drainOld(context, here);
+    expect(seen["evicted"]).toBe(2);
     expect(context.lines).toContain("joined meanwhile: old-9");
     expect(aws.hurt).toEqual([]);
     expect(aws.log.at(-1)).toBe("terminate i-old-9");

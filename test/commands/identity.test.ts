@@ -3,7 +3,7 @@ import { chmodSync, mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { afterEach, describe, expect, it } from "vitest";
 import { Refusal } from "../../commands/runtime/context.ts";
-import { FreshSnapshot } from "../../commands/etcd/fresh-snapshot.ts";
+import { FreshSnapshot } from "../../commands/snapshot/fresh.ts";
 import { etcdFindings, identityFindings } from "../../commands/runtime/identity.ts";
 import { FakeCluster } from "../cluster/fake-cluster.ts";
 import { withCertificates } from "../cluster/fake-server.ts";

@@ -12,9 +12,9 @@ import path from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { Refusal } from "../../commands/runtime/context.ts";
 import { EtcdTool } from "../../cluster/etcd/tool.ts";
-import { FreshSnapshot } from "../../commands/etcd/fresh-snapshot.ts";
+import { FreshSnapshot } from "../../commands/snapshot/fresh.ts";
 import { sha256OfFile } from "../../commands/runtime/files.ts";
-import { snapshot, type SnapshotFacts } from "../../commands/etcd/snapshot.ts";
+import { snapshot, type SnapshotFacts } from "../../commands/snapshot/index.ts";
 import { withCleanup } from "../cluster/cleanup.ts";
 import { temporaryFolder, testContext, untouchable } from "./context.ts";
 

@@ -1,8 +1,8 @@
 /** Conditions on the members of the control plane. */
 import type { EbsVolumeFacts } from "../../analysis/aws.ts";
 import type { ConditionCall } from "../../analysis/conditions/index.ts";
-import type { EtcdMemberFacts, World } from "../../analysis/world.ts";
-import type { Member } from "../../analysis/etcd/facts.ts";
+import type { EtcdMemberFacts, Member } from "../../analysis/etcd/facts.ts";
+import type { World } from "../../analysis/world.ts";
 import { volumeFacts } from "../../cluster/aws/facts.ts";
 import { pod } from "../analysis/facts.ts";
 import { account, instance, worker } from "../analysis/vpc/aws.ts";

@@ -1,5 +1,5 @@
 /** Conditions on workloads, budgets, drains, etcd and artefacts. */
-import type { EtcdMemberFacts } from "../../analysis/world.ts";
+import type { EtcdMemberFacts } from "../../analysis/etcd/facts.ts";
 import { budget, deployment, node, pod, status, workload } from "../analysis/facts.ts";
 import { world, type Case } from "./case.ts";
 

@@ -1,9 +1,8 @@
 /** The loop that moves the ingress pods: observe, evict the pods that can go now, repeat. */
 import { BudgetIndex } from "../../../analysis/budgets/budgets.ts";
 import { isServing, servicePods } from "../../../analysis/conditions/services.ts";
-import { podKey } from "../../../analysis/drain/filters.ts";
+import { podKey, type Inventory, type PodFacts, type ServiceFacts } from "../../../analysis/inventory.ts";
 import { defineRule, type Finding } from "../../../analysis/finding.ts";
-import type { Inventory, PodFacts, ServiceFacts } from "../../../analysis/inventory.ts";
 import { evict } from "../../../cluster/actions.ts";
 import { pause, throwIfStopped } from "../../../cluster/interrupt.ts";
 import { readWorkloads } from "../../../cluster/inventory.ts";

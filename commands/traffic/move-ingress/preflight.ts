@@ -1,9 +1,15 @@
 /** Finds reasons not to move the ingress pods, before the first eviction. */
 import { budgetFindings } from "../../../analysis/budgets/findings.ts";
 import { SERVICE_ABSENT, isServing, servicePods } from "../../../analysis/conditions/services.ts";
-import { classifyPods, drainFindings, podKey } from "../../../analysis/drain/filters.ts";
+import { classifyPods, drainFindings } from "../../../analysis/drain/filters.ts";
+import {
+  podKey,
+  type Inventory,
+  type NodeFacts,
+  type PodFacts,
+  type ServiceFacts,
+} from "../../../analysis/inventory.ts";
 import { defineRule, UNDECIDED, blocks, type Finding } from "../../../analysis/finding.ts";
-import type { Inventory, NodeFacts, PodFacts, ServiceFacts } from "../../../analysis/inventory.ts";
 import { obstacle, VolumeIndex } from "../../../analysis/placement/obstacles.ts";
 import { placePods } from "../../../analysis/placement/placement.ts";
 import { Refusal } from "../../runtime/context.ts";

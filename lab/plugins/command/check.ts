@@ -1,6 +1,5 @@
 /** Which inputs a Command and the `run` function take, and what is wrong with the ones given. */
-import { isObject, isSecret, isUnknown } from "../shared/values.ts";
-import type { Properties } from "../shared/values.ts";
+import { isObject, isSecret, isUnknown, type Properties } from "../shared/values.ts";
 
 export interface Failure {
   readonly property: string;

@@ -6,8 +6,7 @@
  * for example `triggers[0]`; it becomes a replacement by the option `replaceOnChanges: ["triggers[*]"]` that the SDK
  * sets on every Command.
  */
-import { deepEqual, isObject, isSecret, isSigned } from "../shared/values.ts";
-import type { Properties } from "../shared/values.ts";
+import { deepEqual, isObject, isSecret, isSigned, type Properties } from "../shared/values.ts";
 
 export type ChangeKind = "add" | "addReplace" | "delete" | "deleteReplace" | "update" | "updateReplace";
 

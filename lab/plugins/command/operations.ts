@@ -1,9 +1,14 @@
 /** What a Command does on create, update and delete, and what preview knows about it; no gRPC in here. */
 import { randomBytes } from "node:crypto";
-import { runCommand } from "./run-command.ts";
-import type { Outputs, RunContext } from "./run-command.ts";
-import { containsUnknown, deepEqual, reveal, unknownString, withoutNulls } from "../shared/values.ts";
-import type { Properties } from "../shared/values.ts";
+import { runCommand, type Outputs, type RunContext } from "./run-command.ts";
+import {
+  containsUnknown,
+  deepEqual,
+  reveal,
+  unknownString,
+  withoutNulls,
+  type Properties,
+} from "../shared/values.ts";
 
 /** The id of a new Command: its name and 8 hexadecimal digits, as the official provider makes it. */
 export function newId(urn: string): string {

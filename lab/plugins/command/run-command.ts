@@ -1,10 +1,8 @@
 /** Runs one command with the inputs of a Command, and turns what it said into outputs. */
 import { statSync } from "node:fs";
-import { ProcessGroup } from "../shared/process-group.ts";
-import type { Ending } from "../shared/process-group.ts";
+import { ProcessGroup, type Ending } from "../shared/process-group.ts";
 import { assetsIn } from "./globs.ts";
-import { archiveSignature, isObject, reveal, signatureKey } from "../shared/values.ts";
-import type { Properties } from "../shared/values.ts";
+import { archiveSignature, isObject, reveal, signatureKey, type Properties } from "../shared/values.ts";
 
 /**
  * How long a cancelled command may take to end by itself, in milliseconds. The official provider kills at once

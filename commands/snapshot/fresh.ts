@@ -7,7 +7,7 @@ import { EtcdAccess, EtcdTool } from "../../cluster/etcd/tool.ts";
 import { Refusal, type Context } from "../runtime/context.ts";
 import { sha256OfFile } from "../runtime/files.ts";
 import { etcdFindings } from "../runtime/identity.ts";
-import { SnapshotFacts, takeSnapshot } from "./snapshot.ts";
+import { SnapshotFacts, takeSnapshot } from "./index.ts";
 
 /** Part of every irreversible command's spec. The snapshot itself arrives as input from the `snapshot` command. */
 export const FreshSpec = z.strictObject({ maxAgeMinutes: z.number().positive(), etcd: EtcdAccess });
