@@ -44,7 +44,7 @@ export const KubeadmVersion = ruled(
 export const Seconds = ruled(
   z.number().positive().max(86_400),
   "seconds: above 0, at most 86400",
-  "give a number of seconds",
+  "give a number of seconds in that range",
 );
 
 export const FilePath = ruled(

@@ -24,7 +24,7 @@ const RECORD_LOST = defineRule({
 /** The stack's outputs from its last update. */
 export interface LastOutputs {
   readonly stage: string | null;
-  /** The attempt number of the last finished `up`. */
+  /** The highest attempt number in the stack's outputs and state. */
   readonly attempt: number | null;
   readonly facts: CarriedFacts | null;
 }
@@ -81,7 +81,7 @@ export function nextRecord({
   plan,
   stage,
   transition,
-  finished,
+  used,
   live,
 }: {
   readonly stack: string;
@@ -89,12 +89,13 @@ export function nextRecord({
   readonly stage: string;
   readonly transition: Transition;
   /** The attempt number of the last finished `up`. */
-  readonly finished: number | null;
+  readonly used: number | null;
   readonly live: StageRecord | null;
 }): StageRecord {
   if (transition.kind === "settled" && live !== null) return live;
-  // Exceed both numbers, so that none is reused even if the record was deleted by hand.
-  const attempt = Math.max(live?.attempt ?? 0, finished ?? 0) + 1;
+  // A reused number would let an earlier gate's result stand. The record alone is not enough: it is written after the gate,
+  // and it may have been deleted by hand.
+  const attempt = Math.max(live?.attempt ?? 0, used ?? 0) + 1;
   return {
     stack,
     plan,

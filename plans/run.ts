@@ -21,7 +21,7 @@ import { parseStackConfig, type StackConfig } from "../config/stack.ts";
 import { composeStack, type StackOutputs } from "./compose.ts";
 import { etcdIdentity, etcdUnseen } from "./etcd.ts";
 import { CarriedFacts, factsOf } from "./facts.ts";
-import { readStackState, STATE_NOT_READ } from "./state.ts";
+import { readStackState } from "./state.ts";
 import type { Plan, PlanDefinition } from "./plan.ts";
 import { planOf } from "./registry.ts";
 import {
@@ -55,9 +55,7 @@ export async function run(): Promise<StackOutputs> {
   const [own, cluster, state] = await Promise.all([
     outputs,
     readCluster(config, outputs).catch(refuseIfUnreachable),
-    definition.needsStackState
-      ? readStackState(new PulumiCli({ stack }, signal), pulumi.getStack())
-      : STATE_NOT_READ,
+    readStackState(new PulumiCli({ stack }, signal), pulumi.getStack(), definition.needsStackState),
   ]);
   refuse([
     ...recordFindings(cluster.record, { stack, plan: config.plan, context: config.cluster.context }),
@@ -94,7 +92,7 @@ export async function run(): Promise<StackOutputs> {
     plan: config.plan,
     stage: config.stage,
     transition,
-    finished: own.attempt,
+    used: Math.max(own.attempt ?? 0, state.attempt),
     live: cluster.record,
   });
   return composeStack({

@@ -1,4 +1,5 @@
 /** The stack's state. Pulumi does not pass it to a program, so it is read with `pulumi stack export`. */
+import { z } from "zod";
 import { defineRule, type Finding } from "../analysis/finding.ts";
 import { pendingCreateFindings } from "../analysis/recovery/pending.ts";
 import { readState } from "../analysis/recovery/state.ts";
@@ -10,7 +11,7 @@ import type { Declaration } from "./plan.ts";
 const CREATES_UNKNOWN = defineRule({
   code: "CREATES-UNKNOWN",
   severity: "refuse",
-  rule: "the program needs the stack's state to find pending creates and to keep the settings of adopted resources",
+  rule: "the program needs the stack's state to find pending creates, to run the gate of an interrupted `up` again, and to keep the settings of adopted resources",
   repair: "put `pulumi` on PATH and check that `pulumi stack export` works",
 });
 
@@ -20,20 +21,31 @@ export interface StateSummary {
   /** The Pulumi names of all resources. */
   readonly names: ReadonlySet<string>;
   readonly recorded: Declaration["recorded"];
+  /** The highest attempt number with which a command has run; 0 if there is none. */
+  readonly attempt: number;
 }
 
-export const STATE_NOT_READ: StateSummary = { findings: [], names: new Set(), recorded: undefined };
+/** The triggers of a command: its stage and the attempt. */
+const Triggers = z.tuple([z.string(), z.number()]);
 
-/** @param stack  the stack's short name, for messages */
+/**
+ * @param stack  the stack's short name, for messages
+ * @param essential  the plan's `needsStackState`. If false, an unreadable state is a warning and pending creates do not matter.
+ */
 export async function readStackState(
   engine: Pick<StackEngine, "exported">,
   stack: string,
+  essential = true,
 ): Promise<StateSummary> {
   try {
     const state = readState(await engine.exported());
     const inAws = state.resources.filter(({ type }) => type.startsWith("aws:"));
+    const attempts = state.resources.flatMap(
+      ({ inputs }) => Triggers.safeParse(inputs?.["triggers"]).data?.[1] ?? [],
+    );
     return {
-      findings: pendingCreateFindings(state, stack),
+      findings: essential ? pendingCreateFindings(state, stack) : [],
+      attempt: Math.max(0, ...attempts),
       names: new Set(state.resources.map(({ urn }) => nameInUrn(urn))),
       recorded: new Map(inAws.map(({ urn, outputs = {} }) => [nameInUrn(urn), outputs])),
     };
@@ -41,6 +53,7 @@ export async function readStackState(
     if (!(error instanceof ProcessError || error instanceof PulumiError)) throw error;
     const message = `cannot determine whether an earlier \`up\` was interrupted: ${error.message.split("\n")[0] ?? ""}`;
     const repair = `${CREATES_UNKNOWN.repair}; if an update was interrupted, run \`make recover STACK=${stack}\` before \`up\``;
-    return { ...STATE_NOT_READ, findings: [CREATES_UNKNOWN(`stack ${stack}`, message, { repair })] };
+    const finding = CREATES_UNKNOWN(`stack ${stack}`, message, essential ? { repair } : { severity: "warn" });
+    return { findings: [finding], names: new Set(), recorded: undefined, attempt: 0 };
   }
 }

@@ -35,7 +35,7 @@ export const STAGE_UNKNOWN = defineRule({
 const STAGE_SKIPPED = defineRule({
   code: "STAGE-SKIPPED",
   severity: "refuse",
-  rule: "a stack moves forward one stage at a time, and each check must pass before the next stage; plans that move traffic and its machines step by step also go back that way",
+  rule: "a stack moves forward one stage at a time, and each check must pass before the next stage. Plans `vpc` and `server` also go back one stage at a time",
   repair: "set `stage` to the adjacent stage and apply that first",
 });
 

@@ -33,6 +33,7 @@ export interface StateResource {
   readonly urn: string;
   readonly type: string;
   readonly id: string;
+  readonly inputs?: Readonly<Record<string, unknown>>;
   readonly outputs?: Readonly<Record<string, unknown>> | undefined;
   /** The resource was deleted in AWS, and the next `up` recreates it. */
   readonly pendingReplacement?: boolean;

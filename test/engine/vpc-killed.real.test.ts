@@ -1,5 +1,6 @@
 /**
- * `kill -9` of `pulumi up` in each stage of plan `vpc`, recovered as docs/recovery.md says: the plan comes to the same end, and
+ * `kill -9` of `pulumi up` in each of the workers' stages of plan `vpc` and in each member's move,
+ * recovered as docs/recovery.md says: the plan comes to the same end, and
  * nothing in AWS is there twice. While the control plane moves other things fail too: AWS, a disk, a member of etcd.
  */
 import path from "node:path";

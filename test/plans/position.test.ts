@@ -30,8 +30,8 @@ const transition = (more: Partial<Transition>): Transition => ({
   ...more,
 });
 
-const next = (live: StageRecord | null, more: Partial<Transition>, finished: number | null = null) =>
-  nextRecord({ stack: "o/p/s", plan: "upgrade", stage: "c", transition: transition(more), finished, live });
+const next = (live: StageRecord | null, more: Partial<Transition>, used: number | null = null) =>
+  nextRecord({ stack: "o/p/s", plan: "upgrade", stage: "c", transition: transition(more), used, live });
 
 describe("the record of the stage last begun", () => {
   it("is begun with attempt 1", () => {

@@ -41,3 +41,18 @@ test("an unreadable state is refused, because adopted settings would be lost", a
     { code: "CREATES-UNKNOWN", severity: "refuse", repair: expect.stringMatching(/on PATH/) as string },
   ]);
 });
+
+test("a plan that can do without the state only warns if it is unreadable", async () => {
+  const lost = { exported: () => Promise.reject(new ProcessError("'pulumi' cannot be started")) };
+  expect(await pendingFindings(lost, "prod", false)).toMatchObject([
+    { code: "CREATES-UNKNOWN", severity: "warn" },
+  ]);
+});
+
+test("the attempt is the highest with which any command has run", async () => {
+  const gates = [3, 7, 5].map((attempt) =>
+    wire(COMMAND, `gate-${attempt}`, { inputs: { triggers: ["drain", attempt] } }),
+  );
+  const state = await readStackState(new FakeEngine([wire(VPC, "vpc"), ...gates], [], new Map()), "prod");
+  expect(state.attempt).toBe(7);
+});

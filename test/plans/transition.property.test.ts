@@ -44,7 +44,7 @@ function apply(stages: readonly Stage[], world: World, transition: Transition, e
     plan: "test",
     stage: name,
     transition,
-    finished: world.own.attempt,
+    used: world.own.attempt,
     live,
   });
   if (end === "before-record" && transition.kind !== "settled") return world;
