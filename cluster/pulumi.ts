@@ -113,7 +113,8 @@ export class PulumiCli implements StackEngine {
       ...(streamed ? { line: this.#progress } : {}),
     });
     if (result.code === 0) return result;
-    const output = streamed ? "" : `:\n${result.stdout}\n${result.stderr}`;
+    // Standard output is left out, because it may hold a part of the state or the config.
+    const output = streamed ? "" : `:\n${result.stderr}`;
     throw new PulumiError(`pulumi ${args.join(" ")} failed (exit status ${result.code})${output}`);
   }
 }

@@ -1,4 +1,5 @@
 /** The stack's state. Pulumi does not pass it to a program, so it is read with `pulumi stack export`. */
+import { setTimeout as sleep } from "node:timers/promises";
 import { z } from "zod";
 import { defineRule, type Finding } from "../analysis/finding.ts";
 import { pendingCreateFindings } from "../analysis/recovery/pending.ts";
@@ -38,7 +39,7 @@ export async function readStackState(
   essential = true,
 ): Promise<StateSummary> {
   try {
-    const state = readState(await engine.exported());
+    const state = readState(await exportState(engine));
     const inAws = state.resources.filter(({ type }) => type.startsWith("aws:"));
     const attempts = state.resources.flatMap(
       ({ inputs }) => Triggers.safeParse(inputs?.["triggers"]).data?.[1] ?? [],
@@ -51,9 +52,24 @@ export async function readStackState(
     };
   } catch (error) {
     if (!(error instanceof ProcessError || error instanceof PulumiError)) throw error;
-    const message = `cannot determine whether an earlier \`up\` was interrupted: ${error.message.split("\n")[0] ?? ""}`;
+    const message = `cannot determine whether an earlier \`up\` was interrupted: ${error.message.trim().replace(/\s+/gu, " ")}`;
     const repair = `${CREATES_UNKNOWN.repair}; if an update was interrupted, run \`make recover STACK=${stack}\` before \`up\``;
     const finding = CREATES_UNKNOWN(`stack ${stack}`, message, essential ? { repair } : { severity: "warn" });
     return { findings: [finding], names: new Set(), recorded: undefined, attempt: 0 };
+  }
+}
+
+/**
+ * During `up` the engine writes the state while the program reads it. The file backend rewrites a checkpoint's `.attrs` file in
+ * place, and a reader fails if it finds that file empty (gocloud.dev, blob/fileblob/attrs.go).
+ */
+async function exportState(engine: Pick<StackEngine, "exported">): Promise<string> {
+  for (let attempt = 1; ; attempt += 1) {
+    try {
+      return await engine.exported();
+    } catch (error) {
+      if (!(error instanceof PulumiError) || attempt === 4) throw error;
+      await sleep(100 * attempt);
+    }
   }
 }

@@ -1,7 +1,7 @@
 /** What a preview says of creates that an earlier `up` left open. */
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { ProcessError } from "../../cluster/process.ts";
-import type { StackEngine } from "../../cluster/pulumi.ts";
+import { PulumiError, type StackEngine } from "../../cluster/pulumi.ts";
 import { readStackState } from "../../plans/state.ts";
 import { COMMAND, FakeEngine, VPC, wire, type Wire } from "../commands/recover-kit.ts";
 
@@ -55,4 +55,18 @@ test("the attempt is the highest with which any command has run", async () => {
   );
   const state = await readStackState(new FakeEngine([wire(VPC, "vpc"), ...gates], [], new Map()), "prod");
   expect(state.attempt).toBe(7);
+});
+
+test("an export that fails while the engine writes the state is repeated", async () => {
+  const racing = engine();
+  vi.spyOn(racing, "exported").mockRejectedValueOnce(new PulumiError("failed to load checkpoint: EOF"));
+  expect(await pendingFindings(racing, "prod")).toEqual([]);
+});
+
+test("an export that keeps failing is reported with its cause", async () => {
+  const denied = {
+    exported: () => Promise.reject(new PulumiError("export failed:\n\nerror: AccessDenied\n")),
+  };
+  const [found] = await pendingFindings(denied, "prod");
+  expect(found?.message).toMatch(/export failed: error: AccessDenied$/u);
 });
