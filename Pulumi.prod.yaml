@@ -1,11 +1,11 @@
 # An example stack of plan `vpc`: a self-managed cluster on AWS into another VPC. 24 worker pools in three zones, 72 Auto
-# Scaling groups, about 200 nodes. Copy it, put in your own names, and read docs/vpc.md beside it: every key is explained
+# Scaling groups, about 200 nodes. Copy it, fill in your own names, and read docs/vpc.md. Every key is explained
 # there. A test parses this file (test/docs/), so it cannot drift from the program.
 config:
   cluster-migration:plan: vpc
-  # Switched with `pulumi config set stage NAME`, one stage at a time, never with --target.
+  # Change it with `pulumi config set stage NAME`, one stage at a time, never with --target.
   cluster-migration:stage: baseline
-  # Evidence and snapshots. Keep it: it is the proof of what was done, and the drain's memory. The snapshots in it hold
+  # Evidence and snapshots. Keep this folder: it proves what was done and holds the drain's journal. The snapshots in it hold
   # every Secret of the cluster: put it on an encrypted disk, not into git.
   cluster-migration:out: out
 
@@ -20,14 +20,14 @@ config:
     aws:
       region: eu-central-1
 
-    # Value of the tag `KubernetesCluster` on all that belongs to the cluster: how workers are found.
+    # Value of the tag `KubernetesCluster` on all of the cluster's resources. It is used to find workers.
     clusterTag: prod
 
-    # Every range in play, so that none overlaps another: both VPCs, pods, services.
+    # The CIDRs of pods, services and both VPCs must not overlap.
     pods: 10.244.0.0/16
     services: 172.20.0.0/16
 
-    # The VPC to leave, as it is. `name` is its tag `Name`.
+    # The old VPC, as it is today. `name` is its tag `Name`.
     old:
       name: prod
       cidrs: [10.20.0.0/16]
@@ -37,7 +37,7 @@ config:
         eu-central-1c: { private: 10.20.64.0/19, public: 10.20.104.0/22 }
       natGateways: true
 
-    # The VPC to go to. The same zones: EBS volumes are bound to theirs.
+    # The new VPC. Use the same zones, because EBS volumes cannot leave their zone.
     new:
       name: prod-2
       cidrs: [10.64.0.0/16]
@@ -47,23 +47,23 @@ config:
         eu-central-1c: { private: 10.64.64.0/19, public: 10.64.104.0/22 }
       natGateways: true
 
-    # Appended to the names of what is made beside something of the same name. What exists keeps its name.
+    # Appended to the names of new resources that would conflict with old ones. Existing resources keep their names.
     suffix: -migration
 
     controlPlane:
-      # The group of its machines in the old VPC: from stage `shared` on it and the new workers' group admit each other.
+      # Its security group in the old VPC. From stage `shared`, this group and the new workers' group allow each other.
       securityGroup: sg-0123456789abcdef0
-      # Its own move, once the workers have moved. Without `move` it stays where it is.
+      # The control plane moves after the workers. Without `move` it stays where it is.
       move:
-        # Of its machines in the new VPC. A name counts within its VPC, so it may be that of the old one.
+        # Its security group in the new VPC. Names are unique per VPC, so you can reuse the old one.
         securityGroup: prod-control-plane
-        # What a machine is started with, as it is today. `userData`: a template of your own; the default calls
+        # The machines' current launch settings. `userData` takes a custom template; the default calls
         # /etc/kubernetes/control-plane.sh of the image.
         instanceProfile: prod-control-plane
         image: ami-0123456789abcdef0
         instanceType: m6i.xlarge
         # Each is an Auto Scaling group of one machine, and a volume with etcd's data. They move in this order, each in a stage
-        # of its own. Where etcd has a machine and a group of its own, `etcdGroup` names it.
+        # of its own. If etcd has a separate machine and group, `etcdGroup` names it.
         members:
           - { name: a, zone: eu-central-1a, group: prod-control-plane-a, volume: vol-0123456789abcdefa }
           - { name: b, zone: eu-central-1b, group: prod-control-plane-b, volume: vol-0123456789abcdefb }
@@ -73,20 +73,20 @@ config:
           names: [api.apps.example.com]
           loadBalancer: prod-api
           targetGroup: prod-api-6443
-          # The same as controlPlane.apiPort: for a while the names lead to a machine itself.
+          # The same as controlPlane.apiPort, because the names point directly to a machine for a while.
           listenerPort: 6443
-          # Where they are, outside of the two VPCs.
+          # CIDRs of clients outside the two VPCs.
           admits: [10.0.0.0/8]
           healthCheck: { protocol: HTTPS, path: /readyz }
 
-    # The clean-up, in the end: workers without suffix take over from those with it, and the old VPC goes. Without `finish` both stay.
+    # Final clean-up: unsuffixed workers replace the suffixed ones, and the old VPC is deleted. Without `finish` both stay.
     finish:
-      # keep: while anything else lives there.
+      # Use `keep` if anything else still runs in the old VPC.
       oldNetwork: delete
       # true: workers with suffix are drained. false: they are left to empty over time, and the stage waits for you.
       evict: false
 
-    # What all workers share; names as they are today.
+    # Settings shared by all workers. Use the current names.
     workers:
       securityGroup: prod-workers
       role: prod-workers
@@ -98,13 +98,13 @@ config:
           Statement:
             - { Effect: Allow, Action: ["ec2:DescribeInstances", "ec2:DescribeTags"], Resource: "*" }
       image: ami-0123456789abcdef0
-      # By these the cluster autoscaler finds its groups.
+      # The cluster autoscaler finds its groups by these tags.
       tags: { k8s.io/cluster-autoscaler/enabled: "true", k8s.io/cluster-autoscaler/prod: owned }
       # {cluster}, {pool}, {zone}, {purchase}; the suffix comes last.
       groupName: "{cluster}-{pool}-{zone}-{purchase}"
 
-    # One group for each pool, zone and purchase option. `size` is that of each group; `desired` counts when a group is
-    # made, afterwards the autoscaler and the drain own it.
+    # One group for each pool, zone and purchase option. `size` is that of each group; `desired` applies when a group is
+    # created. After that, the autoscaler and the drain own it.
     pools:
       # Behind the load balancer: only these are targets.
       - name: edge
@@ -224,9 +224,9 @@ config:
       loadBalancer: prod-ingress
       targetGroup: prod-ingress-443
       internal: true
-      # Where clients outside of the two VPCs come from: a network load balancer hands on their addresses.
+      # CIDRs of clients outside the two VPCs. A network load balancer preserves client addresses.
       admits: [10.0.0.0/8]
-      # On the node port itself, which answers with both traffic policies; a healthCheckNodePort answers only with Local.
+      # Checks the node port itself, which answers with both traffic policies; a healthCheckNodePort answers only with Local.
       healthCheck: { protocol: TCP, intervalSeconds: 10, healthyThreshold: 3, unhealthyThreshold: 3 }
       deregistrationDelaySeconds: 300
 
@@ -234,9 +234,9 @@ config:
       zoneId: Z0123456789ABCDEFGHIJ
       zone: apps.example.com
       names: ["*.apps.example.com"]
-      # Lower it well before the migration: the longest old TTL is what stage `dns` waits for.
+      # Lower it well before the migration, because stage `dns` waits for the longest old TTL.
       ttlSeconds: 60
-      # Resolvers whose answers count: those of your clients, and reached by this machine. A VPC's own resolver answers only
+      # Resolvers to check. Use your clients' resolvers; this machine must reach them. A VPC's own resolver answers only
       # inside its VPC.
       resolvers: ["10.20.0.2:53"]
 
@@ -244,14 +244,14 @@ config:
     # by one: `acknowledge: [shop/debug-shell]`.
     drain:
       acknowledge: []
-      # Nodes emptied side by side. The budgets set the pace; this is a ceiling for what they leave open.
+      # Maximum number of nodes drained in parallel. Within that limit, PodDisruptionBudgets set the pace.
       maxNodesAtOnce: 60
       timeoutSeconds: 14400
       # For the forecast in the preview: measure them on your own workloads.
       readySeconds: 20
       terminationSeconds: 10
 
-    # For the snapshot before what cannot be undone.
+    # For the snapshot before each irreversible stage.
     etcd:
       endpoints: ["https://10.20.10.11:2379", "https://10.20.42.11:2379", "https://10.20.74.11:2379"]
       cacert: /etc/cluster-migration/etcd-ca.crt
@@ -263,6 +263,6 @@ config:
       intervalSeconds: 10
       timeoutSeconds: 1800
 
-    # Pulumi name of a resource to the id of what exists: taken over at `baseline` instead of made. docs/vpc.md says how to
+    # Maps Pulumi names to ids of existing resources, which `baseline` imports instead of creating. docs/vpc.md says how to
     # fill it in; `pulumi preview` shows the names.
     adopt: {}

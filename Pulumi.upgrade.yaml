@@ -1,11 +1,11 @@
 # An example stack of plan `upgrade`: three control planes with stacked etcd, ten workers, made by kubeadm.
-# Copy it, put in your own names, and read docs/upgrade.md beside it: every key is explained there.
+# Copy it, fill in your own names, and read docs/upgrade.md. Every key is explained there.
 # A test parses this file (test/docs/documents.test.ts), so it cannot drift from the program.
 config:
   cluster-migration:plan: upgrade
-  # Switched with `pulumi config set stage NAME`, one stage at a time, never with --target.
+  # Change it with `pulumi config set stage NAME`, one stage at a time, never with --target.
   cluster-migration:stage: inventory
-  # Artefacts, evidence and snapshots. Keep it: it is the proof of what was done, and the drain's memory.
+  # Artefacts, evidence and snapshots. Keep this folder: it proves what was done and holds the drain's journal.
   # The snapshots in it hold every Secret of the cluster: put it on an encrypted disk, not into git.
   cluster-migration:out: out
 
@@ -22,7 +22,7 @@ config:
     target: "v1.35.4"
 
     # Machines of the control plane in the order of their upgrade; the first gets `kubeadm upgrade apply`.
-    # Left out: all nodes with the label node-role.kubernetes.io/control-plane, by name.
+    # Default: all nodes with the label node-role.kubernetes.io/control-plane, by name.
     controlPlane: [cp-1, cp-2, cp-3]
 
     # The rehearsed drain (stages budget to uncordon): one worker, and a small workload that has to survive it.
@@ -44,14 +44,14 @@ config:
     # emptyDir) stop the gate until they are named here, one by one: `acknowledge: [shop/debug-shell]`.
     drain:
       acknowledge: []
-      # Per drain. When it is over the drain stops and names what is left; it never forces anything.
+      # Per drain. On timeout the drain stops and lists what is left; it never forces anything.
       timeoutSeconds: 1800
       maxNodesAtOnce: 1
       # For the forecast in the preview: measure them on your own workloads.
       readySeconds: 20
       terminationSeconds: 30
 
-    # Every member, each asked by itself. A client certificate that etcd accepts; on a kubeadm machine
+    # List every member; each is queried individually. Use a client certificate that etcd accepts; on a kubeadm machine
     # /etc/kubernetes/pki/etcd has ca.crt, healthcheck-client.crt and healthcheck-client.key.
     etcd:
       endpoints:
@@ -63,8 +63,8 @@ config:
       key: ~/.config/cluster-migration/prod/etcd/healthcheck-client.key
       maxSnapshotAgeMinutes: 30
 
-    # How a command reaches a machine. An argument list, run by no shell here; ssh hands it to the login shell there,
-    # which must be a POSIX shell. Nobody can type a password: BatchMode makes ssh fail instead of asking.
+    # How a command reaches a machine. No local shell runs this argument list; ssh passes it to the remote login shell,
+    # which must be a POSIX shell. There is no password prompt: BatchMode makes ssh fail instead of asking.
     machine:
       exec:
         - ssh
@@ -99,8 +99,8 @@ config:
       #   node: [--ignore-preflight-errors=SystemVerification]
       timeoutSeconds: 900
 
-    # A check counts when it was true three times in a row, 10 s apart; after 15 minutes it has failed. A gate counts
-    # when it was true once; it waits a minute for what time may mend.
+    # A check passes after three successes in a row, 10 s apart, and fails after 15 minutes. A gate passes
+    # after one success. For a minute, it retries conditions that can resolve on their own.
     verify:
       successes: 3
       intervalSeconds: 10

@@ -10,7 +10,7 @@ on:
 permissions:
   contents: read
 
-# One after the other, and none cut short: a stage that was begun has to come to its end.
+# Runs go one at a time and are not interrupted, because a started stage must finish.
 concurrency:
   group: migrate-${{ vars.MIGRATION_STACK }}-${{ github.event_name == 'pull_request' && github.ref || 'live' }}
   cancel-in-progress: false
@@ -26,7 +26,7 @@ env:
 
 jobs:
   preview:
-    # Only where a stack is named, and never for code of a fork: the runner reaches the cluster.
+    # Runs only if a stack is named, and never for a fork, because the runner can reach the cluster.
     if: vars.MIGRATION_STACK != '' && (github.event_name != 'pull_request' || github.event.pull_request.head.repo.full_name == github.repository)
     runs-on: [self-hosted, migration]
     timeout-minutes: 30
@@ -34,7 +34,7 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
-          # The folder `out` stays: journals and snapshots of a stage that was cut short are in it.
+          # Keep `out`, which holds the journals and snapshots of an interrupted stage.
           clean: false
       - name: Packages
         run: |
@@ -58,7 +58,7 @@ jobs:
   up:
     needs: preview
     if: github.event_name != 'pull_request'
-    # Its required reviewers look at this run's own preview, and then let it go on.
+    # Its required reviewers read this run's preview and then approve the run.
     environment: migration
     runs-on: [self-hosted, migration]
     timeout-minutes: 1440

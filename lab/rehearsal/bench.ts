@@ -1,5 +1,5 @@
 /**
- * A place to rehearse a plan: a lab cluster, the real engine with a file backend, and a stack whose config points to
+ * The environment of a rehearsal: a lab cluster, the real engine with a file backend, and a stack whose config points to
  * both. Everything lives below one folder and is ended with it.
  */
 import { mkdir, readFile, rm, symlink, writeFile } from "node:fs/promises";
@@ -16,7 +16,7 @@ import { Engine, type EngineResult, type EngineRun } from "../engine/index.ts";
 export interface BenchOptions {
   /** The project's folder: where Pulumi.yaml is. */
   readonly project: string;
-  /** Everything of this rehearsal; relative to the project, as the stack's config names it. */
+  /** The rehearsal's folder, relative to the project, as in the stack's config. */
   readonly dir: string;
   /** Folder of artefacts and evidence, relative to the project. */
   readonly out: string;
@@ -27,16 +27,16 @@ export interface BenchOptions {
   readonly signal?: AbortSignal;
   /** Saves the state once, at the end of each update. Only for runs in which no update is killed. */
   readonly skipCheckpoints?: boolean | undefined;
-  /** Starts what stands around the cluster; the engine's children get its environment. */
+  /** Starts the services around the cluster; the engine's children get its environment. */
   readonly surround?: (lab: Lab, dir: string) => Promise<Surroundings>;
 }
 
-/** What stands around the lab's cluster: for plan `vpc` a cloud and its data plane. */
+/** The services around the lab's cluster: for plan `vpc` a cloud and its data plane. */
 export interface Surroundings {
   readonly env: Readonly<Record<string, string>>;
   /** Second octets of the ranges that tools are routed into (control-plane/route.ts). */
   readonly vpcOctets: readonly number[];
-  /** Programs that stand for real ones on PATH: name to file. */
+  /** Stand-ins for programs on PATH, as a map from name to file. */
   readonly tools?: Readonly<Record<string, string>>;
   readonly awsCalls: readonly StackCall[];
   stop(): Promise<void>;
@@ -45,7 +45,7 @@ export interface Surroundings {
 /** Tools that the program and its commands call by name. */
 const COMMAND_TOOLS: readonly ToolId[] = ["etcdctl", "etcdutl", "kubectl", "pulumi"];
 
-/** Those that connect to machines. */
+/** Tools that connect to machines. */
 const ROUTED: readonly ToolId[] = ["etcdctl", "kubectl"];
 
 export type StackConfigValues = Readonly<Record<string, unknown>>;
@@ -78,7 +78,7 @@ export class Bench {
   static async open(options: BenchOptions): Promise<Bench> {
     const dir = path.join(options.project, options.dir);
     const { progress, signal } = options;
-    // State of an earlier rehearsal speaks of a cluster that is gone.
+    // An earlier rehearsal's state describes a cluster that no longer exists.
     for (const part of ["pulumi", "state"]) await rm(path.join(dir, part), { recursive: true, force: true });
     const labOptions = {
       dir: path.join(dir, "cluster"),
@@ -110,7 +110,7 @@ export class Bench {
         },
       });
       const made = await engine.initStack();
-      if (made.code !== 0) throw new Error(`the stack could not be made:\n${made.stdout}${made.stderr}`);
+      if (made.code !== 0) throw new Error(`the stack could not be created:\n${made.stdout}${made.stderr}`);
       return new Bench(options, lab, engine, configFile, around);
     } catch (error) {
       await engine?.close();

@@ -46,7 +46,7 @@ const HEALTH_CHECK = {
 
 export interface GrownControlPlane {
   readonly controlPlane: ControlPlane;
-  /** What the stack's config says of it: parts of `vpc`. */
+  /** The control plane's parts of the `vpc` config. */
   readonly config: Readonly<Record<string, unknown>>;
 }
 
@@ -136,7 +136,7 @@ const moveConfig = (members: readonly MemberPlan[], built: BuiltControlPlane) =>
   },
 });
 
-/** What is seen of the control plane from the outside while it moves. */
+/** Observes the control plane from outside while it moves. */
 export class WatchedControlPlane {
   readonly #members: number;
   readonly #voters: VotersWatch;
@@ -148,7 +148,7 @@ export class WatchedControlPlane {
     this.#api = api;
   }
 
-  /** @param sparing  looks less often, to leave the processors to other labs */
+  /** @param sparing  probes less often, to leave CPU time for other labs */
   static async start(
     cluster: Lab,
     lab: VpcLab,

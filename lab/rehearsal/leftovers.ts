@@ -1,4 +1,4 @@
-/** What a migration leaves behind: nothing that carries its suffix, nothing of the old VPC. */
+/** Checks that a migration leaves nothing with its suffix and nothing of the old VPC. */
 import { paginateDescribeAutoScalingGroups } from "@aws-sdk/client-auto-scaling";
 import {
   DescribeSecurityGroupsCommand,
@@ -14,12 +14,12 @@ import type { Bench } from "./bench.ts";
 import { NAMES, REGION } from "./vpc-config.ts";
 import type { VpcLab } from "./vpc-lab.ts";
 
-/** @throws Error that names each */
+/** @throws Error that lists the leftovers */
 export async function leftovers(bench: Bench, lab: VpcLab): Promise<string> {
   const names = await namesInAws(lab);
   const { deployment } = await bench.engine.exportState();
   const resources = (deployment.resources ?? []).map(({ urn }) => urn.slice(urn.lastIndexOf("::") + 2));
-  // The project's own name ends like what it looks for.
+  // The project's own name also ends with the suffix.
   const isLeft = (name: string): boolean =>
     name.replaceAll("cluster-migration", "").includes(NAMES.suffix) || name === NAMES.old;
   const left = [
@@ -43,7 +43,7 @@ async function namesInAws(lab: VpcLab): Promise<string[]> {
       names.push(...(page.TargetGroups ?? []).map((one) => one.TargetGroupName));
     const { SecurityGroups = [] } = await ec2.send(new DescribeSecurityGroupsCommand({}));
     names.push(...SecurityGroups.map((one) => one.GroupName));
-    // Instances that have ended are shown for a while, as AWS does.
+    // Terminated instances stay listed for a while, as in AWS.
     const there = { Filters: [{ Name: "key", Values: ["Name"] }] };
     for await (const page of paginateDescribeTags({ client: ec2 }, there))
       names.push(

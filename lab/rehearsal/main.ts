@@ -21,16 +21,16 @@ real etcd and API servers, and the real talosctl.
   node lab/rehearsal/main.ts [--plan vpc] [--size small] [--out DIR] [--keep]
 
   --plan NAME    vpc, server or upgrade (default: vpc)
-  --size NAME    of plan vpc: small (2 pools, 12 nodes, 60 pods) or full (24 pools, 72 groups, 200 nodes, 3,000 pods)
-  --rate NUMBER  of plan vpc: requests a second (default: 60)
-  --mistake NAME of plan vpc: takes a step out of order, by hand, and ends there: it must fail; may be given again.
+  --size NAME    plan vpc: small (2 pools, 12 nodes, 60 pods) or full (24 pools, 72 groups, 200 nodes, 3,000 pods)
+  --rate NUMBER  plan vpc: requests per second (default: 60)
+  --mistake NAME plan vpc: take a step out of order and stop; the rehearsal must fail. Can be repeated.
                  One of ${Object.keys(MISTAKES).join(", ")};
-                 of plan server: one of ${Object.keys(SERVER_MISTAKES).join(", ")}
+                 plan server: one of ${Object.keys(SERVER_MISTAKES).join(", ")}
   --out DIR      artefacts, evidence and the report, relative to the project (default: out/rehearsal);
                  emptied first, if a rehearsal made it
-  --etcd-machines of plan vpc: each member of the control plane has a machine for its API server and one for its etcd
-  --last STAGE   end after this stage; of plan vpc only after baseline (the old place is adopted) or retired (the workers have moved)
-  --keep         leave the lab's logs and the stack's state in .lab/ for a look afterwards
+  --etcd-machines plan vpc: give each control-plane member separate machines for its API server and etcd
+  --last STAGE   end after this stage; for plan vpc, only baseline (the old VPC is adopted) or retired (the workers have moved)
+  --keep         leave the lab's logs and the stack's state in .lab/ for inspection
 `;
 
 const usage = (problem: string): number => {

@@ -13,11 +13,11 @@ import type { VpcLab } from "./vpc-lab.ts";
 import { INGRESS } from "./vpc-workload.ts";
 
 export interface Mistake {
-  /** The last stage that is gone to in the right order. */
+  /** The last stage that is applied in the right order. */
   readonly after: VpcStage;
   readonly does: string;
   readonly make: (cluster: Lab, lab: VpcLab) => Promise<void>;
-  /** Takes it back, so that the plan can go on and make the next one. */
+  /** Undoes the mistake, so that the plan can continue to the next one. */
   readonly mend: (cluster: Lab, lab: VpcLab) => Promise<void>;
 }
 
@@ -25,13 +25,13 @@ export interface Mistake {
 export const MISTAKES = {
   "dns-first": {
     after: "shared",
-    does: "The names lead to the new load balancer before it has a healthy target.",
+    does: "The names point to the new load balancer before it has a healthy target.",
     make: (_, lab) => leadTo(lab, `${NAMES.loadBalancer}${NAMES.suffix}`),
     mend: (_, lab) => leadTo(lab, NAMES.loadBalancer),
   },
   "retire-first": {
     after: "taint",
-    does: "Half of the old ingress workers end while the old load balancer still sends to them.",
+    does: "Half of the old ingress workers are terminated while the old load balancer still sends to them.",
     make: async (_, lab) => {
       const targets = lab.cloud.view
         .targetGroups()
@@ -40,7 +40,7 @@ export const MISTAKES = {
         .filter((_id, index) => index % 2 === 0);
       await withClients(lab, ({ ec2 }) => ec2.send(new TerminateInstancesCommand({ InstanceIds: targets })));
     },
-    // Their groups launch others by themselves.
+    // Their groups launch replacements automatically.
     mend: () => Promise.resolve(),
   },
   "local-first": {

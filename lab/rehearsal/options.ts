@@ -1,9 +1,9 @@
-/** What one rehearsal is asked to do. */
+/** The options of a rehearsal. */
 export interface RehearsalOptions {
   readonly project: string;
-  /** Of the lab, relative to the project: one folder a rehearsal, so that two can run side by side. */
+  /** The lab's folder, relative to the project: one folder a rehearsal, so that two can run side by side. */
   readonly dir: string;
-  /** Of artefacts, evidence and the report, relative to the project. */
+  /** The folder for artefacts, evidence and the report, relative to the project. */
   readonly out: string;
   /** Leaves logs and the stack's state. */
   readonly keep: boolean;

@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { mkdir, readdir, rm, writeFile } from "node:fs/promises";
 import path from "node:path";
 
-/** Lies in every folder that a rehearsal made: only such a one is ever emptied. */
+/** Marks a folder as created by a rehearsal. Only marked folders are emptied. */
 const MARK = ".made-by-a-rehearsal";
 
 /**

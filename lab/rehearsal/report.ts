@@ -1,4 +1,4 @@
-/** Says what a rehearsal does while it does it, and keeps all that its report is made from. */
+/** Prints a rehearsal's progress and collects the data for its report. */
 import {
   writeReport,
   changesOf,
@@ -25,7 +25,7 @@ export class Report {
   readonly unused = new Map<string, readonly string[]>();
   readonly title: string;
   readonly steps: Step[] = [];
-  /** How many times shorter than configured the lab's delays are; null where none is scaled. */
+  /** How many times shorter than configured the lab's delays are; null if none is scaled. */
   timeFactor: number | null = null;
   readonly #facts: [string, string][] = [];
   readonly #updates: Update[] = [];
@@ -83,13 +83,13 @@ export class Report {
     });
   }
 
-  /** What was seen from the outside while the stages were gone through. */
+  /** Records the outside observations made during the stages. */
   seen(seen: { readonly traffic: TrafficData | null; readonly world: WorldData | null }): void {
     this.#traffic = seen.traffic;
     this.#world = seen.world;
   }
 
-  /** What was seen of a control plane of several members, from the moment on in which it had them. */
+  /** Records observations of the control plane from the time it had several members. */
   seenOfControlPlane(seen: ControlPlaneData): void {
     this.#controlPlane = seen;
   }

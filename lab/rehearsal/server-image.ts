@@ -14,7 +14,7 @@ export const IMAGE = {
 } as const;
 
 const run = promisify(execFile);
-/** cosign asks for one: the key lives as long as the lab. */
+/** cosign requires a password. The key lasts only as long as the lab. */
 const ENV = { COSIGN_PASSWORD: "rehearsal", COSIGN_YES: "true" } as const;
 
 export async function makeImage(cosign: string, folder: string): Promise<void> {
@@ -34,7 +34,7 @@ export async function makeImage(cosign: string, folder: string): Promise<void> {
       "sign-blob",
       "--key=cosign.key",
       `--bundle=${IMAGE.bundle}`,
-      // Of a rehearsal no public log needs to know.
+      // A rehearsal needs no entry in a public log.
       "--tlog-upload=false",
       "--use-signing-config=false",
       "--yes",

@@ -26,7 +26,7 @@ export interface ServerLabOptions {
   readonly project: string;
   readonly progress: (line: string) => void;
   readonly signal?: AbortSignal;
-  /** Of kubelets; see TalosOptions. */
+  /** Applies to kubelets; see TalosOptions. */
   readonly renewSeconds?: number;
 }
 
@@ -154,12 +154,12 @@ export class ServerLab implements Surroundings {
     }
   }
 
-  /** As the lab's resolver answers for a name now. */
+  /** Resolves a name through the lab's resolver. */
   addressOf(name: string): string | undefined {
     return this.#names.addressOf(name);
   }
 
-  /** What an operator does between two stages: the kubeconfig calls the API server by another name. */
+  /** Points the kubeconfig to another name of the API server, as an operator does between stages. */
   async callBy(host: string): Promise<void> {
     const { layout } = this.talos;
     const pki = pkiOf(layout);
@@ -177,7 +177,7 @@ export class ServerLab implements Surroundings {
     await writeAtomic(path.resolve(this.#project, this.place.kubeconfig), stringify(config));
   }
 
-  /** `talosctl`, by hand, on one machine. @throws Error with what it said */
+  /** Runs `talosctl` on one machine. @throws Error with its output */
   async run(address: string, command: readonly string[]): Promise<string> {
     const insecure = command.includes("--insecure");
     const access = [`--talosconfig=${this.place.talosconfig}`, `--endpoints=${address}`];
@@ -210,7 +210,7 @@ export class ServerLab implements Surroundings {
     await this.talos.machine(machinesOf(this.place.octets).new.address).switchOn();
   }
 
-  /** What an operator downloads before the new machine is started; signed by a real cosign. */
+  /** Provides the files that an operator downloads before starting the new machine, signed by a real cosign. */
   async download(): Promise<void> {
     await makeImage(this.tools.cosign, path.resolve(this.#project, path.dirname(this.place.image.file)));
   }
@@ -248,7 +248,7 @@ async function startTalos(
     id: randomBytes(32).toString("base64url"),
     secret: randomBytes(32).toString("hex"),
     endpoint: `https://${controlPlane.address}:${PORTS.api}`,
-    // The name is known for long, the endpoint is still an address.
+    // The name has long existed, but the endpoint is still an address.
     certNames: [NAMES.api],
     version: release,
   };

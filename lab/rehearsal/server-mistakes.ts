@@ -41,7 +41,7 @@ export const SERVER_MISTAKES = {
     },
   },
   "delete-left": {
-    does: "a claim is made anew while its volume still has the reclaim policy Delete",
+    does: "a claim is recreated while its volume still has the reclaim policy Delete",
     make: async (lab) => {
       const { api } = lab.talos;
       const before = await proofOf(lab.talos);
@@ -56,7 +56,7 @@ export const SERVER_MISTAKES = {
       await until(async () => list(await api.get("/api/v1/persistentvolumes"), "items").length === 0);
       await api.post(claims, { metadata: { name: "data" }, spec });
       await scale(lab.talos, 1);
-      // It begins to write anew.
+      // The application starts writing from scratch.
       await until(async () => (await readdir(await volumeOf(lab.talos))).includes(JOURNAL));
       return compareProofs(before, await proofOf(lab.talos));
     },
@@ -98,12 +98,12 @@ async function scale(talos: TalosLab, replicas: number): Promise<void> {
 async function until(holds: () => Promise<boolean>): Promise<void> {
   const deadline = Date.now() + LIMIT_MS;
   while (!(await holds())) {
-    if (Date.now() > deadline) throw new Error("the lab did not get there");
+    if (Date.now() > deadline) throw new Error("timed out waiting for the lab");
     await sleep(300);
   }
 }
 
-/** One after the other; the rehearsal ends with them. @throws Error where any has failed, as each must */
+/** Makes the mistakes in order and ends the rehearsal. @throws Error if any verdict failed, as each must */
 export async function rehearseMistakes(
   report: Report,
   lab: ServerLab,

@@ -14,9 +14,9 @@ import type { Octets } from "./octets.ts";
 
 export interface Names {
   readonly zoneId: string;
-  /** `host:port` of a name server and of a resolver that keeps answers. */
+  /** `host:port` of a name server and of a caching resolver. */
   readonly resolvers: readonly string[];
-  /** As the resolver answers. */
+  /** Returns the resolver's answer. */
   addressOf(name: string): string | undefined;
   stop(): Promise<void>;
 }

@@ -12,7 +12,7 @@ import { PORTS } from "../talos/site.ts";
 import { volumeOf } from "./server-workload.ts";
 
 export interface Proof {
-  /** Of the Kubernetes cluster: the UID of kube-system. */
+  /** Identifies the Kubernetes cluster by the UID of kube-system. */
   readonly uid: string;
   /** etcd's cluster id. */
   readonly etcd: string;
@@ -40,10 +40,10 @@ export async function proofOf(talos: TalosLab): Promise<Proof> {
   };
 }
 
-/** What the plan deletes and makes anew under the same name, or nobody keeps. */
+/** Objects that are transient, or that the plan recreates under the same name. */
 const PASSING = ["/registry/persistentvolumeclaims/shop/data"];
 
-/** @throws Error with everything that is not as it was */
+/** @throws Error that lists every difference */
 export function compareProofs(before: Proof, after: Proof): string {
   const { same, changed, replaced, lost } = compareKeys(before.keys, after.keys, PASSING);
   const files = [...new Set([...before.files.keys(), ...after.files.keys()])].filter(
@@ -63,7 +63,7 @@ export function compareProofs(before: Proof, after: Proof): string {
   return `one cluster, one etcd, one authority; of ${before.keys.size} keys ${same} are the same, ${changed.length} have a new value, ${replaced.length} of pods, events and the like are gone, none lost; ${before.files.size} files equal, ${after.written} lines written without a gap`;
 }
 
-/** SHA-256 of the certificate that has issued the API server's own; @throws Error where that is not the lab's */
+/** SHA-256 of the certificate that has issued the API server's own; @throws Error if that is not the lab's */
 async function authorityOf(talos: TalosLab, address: string): Promise<string> {
   const ca = await readFile(pkiOf(talos.layout).ca.cert);
   return await new Promise((resolve, reject) => {
@@ -97,7 +97,7 @@ async function filesOf(folder: string, below: string): Promise<[string, string][
   return found;
 }
 
-/** @throws Error where a line is missing: what the application had written was lost */
+/** @throws Error if a line is missing: what the application had written was lost */
 async function journalOf(folder: string): Promise<number> {
   const lines = (await readFile(path.join(folder, JOURNAL), "utf8")).split("\n").slice(0, -1);
   const gap = lines.findIndex((line, index) => Number(line) !== index + 1);

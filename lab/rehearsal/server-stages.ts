@@ -11,7 +11,7 @@ import { apiVerdict, leasesVerdict, sitesVerdict, tokensVerdict, type Span } fro
 import { ServerWatch } from "./server-watch.ts";
 import { passed, refused, unchanged } from "./verdicts.ts";
 
-/** Where the rehearsal looks whether a full preview is true: a stack at rest changes nothing. */
+/** Stages at which a full preview verifies that a stack at rest changes nothing. */
 const RESTS: readonly ServerStage[] = ["provider", "address", "keep"];
 /**
  * After this stage the rehearsal goes back so many stages, one at a time, and comes again. From `workloads` it gives the new machine up: what
@@ -52,9 +52,9 @@ export async function rehearseServer(
   const issuers = issuersOf(lab.place.release);
   const refusing = issuers === "overlap" ? [] : [spanOf("endpoint-try"), spanOf("endpoint")];
   const steps: readonly (readonly [string, string, () => string | Promise<string>])[] = [
-    ["API", "away only when it was told, and as often", () => apiVerdict(watch, spans, issuers)],
-    ["sites", "down only while they were stopped as told", () => sitesVerdict(watch)],
-    ["machines", "played all that they had to", () => noProblem(talos.problems())],
+    ["API", "down only when and as often as announced", () => apiVerdict(watch, spans, issuers)],
+    ["sites", "down only during announced stops", () => sitesVerdict(watch)],
+    ["machines", "were simulated without errors", () => noProblem(talos.problems())],
     ...(last === undefined
       ? ([
           ["tokens", "none refused unless a stage announced it", () => tokensVerdict(watch, refusing)],
@@ -111,12 +111,12 @@ async function goThrough(
   }
 }
 
-/** What a reader of docs/server.md does by hand before a stage. */
+/** The manual steps that docs/server.md requires before a stage. */
 export const BY_HAND: Partial<
   Record<ServerStage, { readonly what: string; readonly make: (lab: ServerLab) => Promise<void> }>
 > = {
   provider: { what: "the kubeconfig calls the API by its name", make: (lab) => lab.callBy(NAMES.api) },
-  image: { what: "an image, its list signed by a cosign key of today", make: (lab) => lab.download() },
+  image: { what: "an image, its checksums signed with a new cosign key", make: (lab) => lab.download() },
   join: {
     what: "the new machine is on, and has its config from the old one's",
     make: async (lab) => {

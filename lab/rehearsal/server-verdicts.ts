@@ -1,14 +1,14 @@
-/** What a rehearsal of plan `server` has to show: each throws when it does not. */
+/** The verdicts of a rehearsal of plan `server`. Each throws on failure. */
 import type { TalosLab } from "../talos/index.ts";
 import { secondsOf, type Gap } from "../talos/probe.ts";
 import { longest, type ServerWatch } from "./server-watch.ts";
 
-/** How often the API may be away in a stage: as its side effects say. */
+/** How often the API may be down in a stage, according to its side effects. */
 const ANNOUNCED: Readonly<Record<"overlap" | "restart", Readonly<Record<string, number>>>> = {
   overlap: { "endpoint-try": 3, endpoint: 1, issuer: 1 },
   restart: { "endpoint-try": 2, endpoint: 1 },
 };
-/** What a probe needs to see that it is over: two looks, and a request on a busy machine. */
+/** Time to notice that an outage is over: two probes, plus a request on a busy machine. */
 const SLACK_SECONDS = 3;
 
 export interface Span {
@@ -26,10 +26,10 @@ export function apiVerdict(
   const said = seen
     .filter(({ gaps }) => gaps.length > 0)
     .map(({ stage, gaps }) => `${stage}: ${gaps.map((gap) => `${secondsOf(gap)} s`).join(", ")}`);
-  const text = `${api.count} looks by its name; away in ${said.join("; ") || "no stage"}`;
+  const text = `${api.count} probes by name; down in ${said.join("; ") || "no stage"}`;
   const wrong = seen.filter(({ stage, gaps }) => gaps.length > (ANNOUNCED[issuers][stage] ?? 0));
   if (wrong.length > 0)
-    throw new Error(`${text}\nmore often than told: ${wrong.map(({ stage }) => stage).join(", ")}`);
+    throw new Error(`${text}\ndown more often than announced: ${wrong.map(({ stage }) => stage).join(", ")}`);
   return text;
 }
 
@@ -49,7 +49,7 @@ export function sitesVerdict({ sites }: ServerWatch): string {
   const down = Object.entries(sites).flatMap(([name, probe]) =>
     probe.gaps().map((gap: Gap) => `${name} for ${secondsOf(gap)} s at ${new Date(gap.from).toISOString()}`),
   );
-  if (down.length > 0) throw new Error(`no answer, and nobody had said so: ${down.join("; ")}`);
+  if (down.length > 0) throw new Error(`unannounced downtime: ${down.join("; ")}`);
   const visits = Object.values(sites).reduce((sum, { count }) => sum + count, 0);
   return `${visits} visits, 0 failed outside of an announced stop (${Object.keys(sites).join(", ")})`;
 }

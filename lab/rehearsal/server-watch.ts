@@ -1,4 +1,4 @@
-/** What is seen from the outside while plan `server` goes on: the API by its name, leader elections, sites, tokens. */
+/** Observes the cluster from outside while plan `server` goes on: the API by its name, leader elections, sites, tokens. */
 import { readFile } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import { exchange, field, text } from "../cluster/api.ts";
@@ -12,11 +12,11 @@ import { NAMES } from "./server-config.ts";
 const API_MS = 250;
 const LEASE_MS = 200;
 const SITE_MS = 400;
-/** So long a visitor waits: on a busy machine an answer may take seconds, and is one. */
+/** A visitor's timeout. On a busy machine, a valid response can take seconds. */
 const VISITOR_MS = 5_000;
 const TOKEN_MS = 3_000;
 const LEASE = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases";
-/** What the program writes on an application while it is stopped. */
+/** The program marks a stopped application with this. */
 const STOPPED = "cluster-migration/stopped-at";
 
 export interface Refused {
@@ -25,11 +25,11 @@ export interface Refused {
 }
 
 export class ServerWatch {
-  /** By the endpoint's name, as people and programs outside of the cluster call it. */
+  /** Probes the API by the endpoint's name, as outside clients do. */
   readonly api: Probe;
   /** A leader that renews its lease by KubePrism, as operators on the machines do. */
   readonly leases: Probe;
-  /** By their names, as visitors call them. A gap is one that does not answer, while the program has not said that it is stopped. */
+  /** Probes sites by name, as visitors do. A gap is downtime that the program did not announce. */
   readonly sites: Readonly<Record<string, Probe>>;
   readonly refused: Refused[] = [];
   readonly #tokens: Promise<void>;
@@ -87,7 +87,7 @@ export class ServerWatch {
   async #lookAtTokens(talos: TalosLab): Promise<void> {
     const { signal } = this.#end;
     while (!signal.aborted) {
-      // The API may be away: nobody was refused then.
+      // The API may be down, which does not count as a refusal.
       for (const { pod, token, isThere } of await tokensOf(talos).catch(() => [])) {
         const accepted = await review(talos, token).catch(() => true);
         this.#looked += 1;
@@ -103,7 +103,7 @@ const microTime = (): string => new Date().toISOString().replace("Z", "000Z");
 
 async function serves(talos: TalosLab, name: string, address = "0.0.0.0"): Promise<boolean> {
   const [site = ""] = name.split(".");
-  // Asked before as well: it may have been started meanwhile.
+  // Also checked beforehand, because the application may have started in between.
   const stopped = await isStopped(talos, site);
   const url = `http://${address}:${PORTS.sites}/${site}`;
   const answers = await exchange(url, { timeoutMs: VISITOR_MS }).then(
@@ -113,7 +113,7 @@ async function serves(talos: TalosLab, name: string, address = "0.0.0.0"): Promi
   return answers || stopped || (await isStopped(talos, site));
 }
 
-/** False also where nobody can say. */
+/** Also false if the state is unknown. */
 const isStopped = async (talos: TalosLab, site: string): Promise<boolean> =>
   await talos.api.get(`/apis/apps/v1/namespaces/${site}/deployments/${site}`).then(
     (deployment) => text(deployment, "metadata", "annotations", STOPPED) !== undefined,

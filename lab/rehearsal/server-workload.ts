@@ -1,4 +1,4 @@
-/** What runs on a cluster that plan `server` moves: sites pinned to a machine by a label, one of them with a volume. */
+/** The workload for plan `server`: sites pinned to a machine by a label, one of them with a volume. */
 import { mkdir, symlink, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";

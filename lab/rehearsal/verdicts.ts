@@ -1,4 +1,4 @@
-/** What a rehearsal expects of a run of the engine: each says what was seen, or throws with all that was printed. */
+/** Verdicts on an engine run. Each returns a summary, or throws with the full output. */
 import { operations, type EngineResult } from "../engine/index.ts";
 
 export function passed(result: EngineResult): string {
@@ -46,7 +46,7 @@ export function movesOnly(result: EngineResult): string {
       ["create", "delete", "replace", "create-replacement", "delete-replaced"].includes(op),
   );
   if (touched.length > 0)
-    throw new Error(`not moved but made anew: ${touched.map(({ op, urn }) => `${op} ${urn}`).join(", ")}`);
+    throw new Error(`recreated instead of moved: ${touched.map(({ op, urn }) => `${op} ${urn}`).join(", ")}`);
   const moved = steps.filter(({ type }) => type.startsWith("aws:iam/"));
   return `${moved.length} IAM resources move: 0 create, 0 delete, 0 replace`;
 }

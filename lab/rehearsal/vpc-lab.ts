@@ -23,7 +23,7 @@ import { createWorkload } from "./vpc-workload.ts";
 export interface VpcLabOptions {
   readonly project: string;
   readonly size: VpcSize;
-  /** AWS's seconds that pass in one of the lab's. */
+  /** Simulated AWS seconds per lab second. */
   readonly factor: number;
   readonly progress: (line: string) => void;
   readonly signal?: AbortSignal;
@@ -111,7 +111,7 @@ export class VpcLab implements Surroundings {
   }
 
   /**
-   * Creates the old place through the SDK.
+   * Creates the old VPC and its resources through the SDK.
    * @returns the id of the control plane's security group
    */
   async createOldPlace(size: VpcSize): Promise<string> {
@@ -154,7 +154,7 @@ const SHORT_SOA: Omit<ResourceRecordSet, "Name"> = {
   ResourceRecords: [{ Value: "ns-1.lab.example. hostmaster.lab.example. 1 7200 900 1209600 1" }],
 };
 
-/** Not of the program: a zone is there before any cluster and after it. */
+/** The program does not manage the zone, which exists before and after any cluster. */
 async function createZone(cloud: Cloud): Promise<string> {
   const client = new Route53Client({
     region: REGION,

@@ -10,10 +10,10 @@ import { Watched } from "./watched.ts";
 
 /** Long enough for old answers of name servers, and for health checks to take out what does not serve. */
 const DAMAGE_MS = 15_000;
-/** After what was done wrong has been mended, until all clients are well again. */
+/** Time for all clients to recover after a mistake is fixed. */
 const HEALING_MS = 8_000;
 
-/** Goes forward in the right order, makes each mistake where its moment is, and ends after the last. */
+/** Applies the stages in order, makes each mistake at its stage, and stops after the last. */
 export async function rehearseMistakes(
   bench: Bench,
   report: Report,
@@ -57,7 +57,7 @@ async function make(bench: Bench, report: Report, { watched, rehearsal, name }: 
   });
 }
 
-/** Of the requests sent while it did its damage, in the report. */
+/** Identifies, in the report, the requests sent while the mistake was in effect. */
 export const labelOf = (name: MistakeName): string => `mistake: ${name}`;
 
 const pause = (milliseconds: number): Promise<void> =>

@@ -20,14 +20,10 @@ export async function rehearseMove(bench: Bench, report: Report, move: MoveRehea
   const { progress } = bench.options;
   traffic.mark("three members");
   let grown: GrownControlPlane | undefined;
-  await report.step(
-    "three members",
-    "the lab's control plane grows, as it would have been from the start",
-    async () => {
-      grown = await growControlPlane(bench.lab, lab, move, progress);
-      return `${grown.controlPlane.machines().length} machines with 3 voters of etcd and 3 API servers`;
-    },
-  );
+  await report.step("three members", "the lab's control plane grows to its full size", async () => {
+    grown = await growControlPlane(bench.lab, lab, move, progress);
+    return `${grown.controlPlane.machines().length} machines with 3 voters of etcd and 3 API servers`;
+  });
   if (grown === undefined) return;
   const { controlPlane, config } = grown;
   const before = await readKeys(controlPlane.etcd, (await controlPlane.voter()) ?? "");
@@ -46,13 +42,13 @@ export async function rehearseMove(bench: Bench, report: Report, move: MoveRehea
     await report.step("API", "calls from outside, none failed, nothing lost", () =>
       Promise.resolve(apiVerdict(seen)),
     );
-    await report.step("etcd", "all that was written before is there, key by key", async () => {
+    await report.step("etcd", "every key written before the move still exists", async () => {
       const after = await readKeys(controlPlane.etcd, (await controlPlane.voter()) ?? "");
       const { same, changed, replaced, lost, before: all } = compareKeys(before, after, MIGRATION_KEYS);
       if (lost.length > 0) throw new Error(`${lost.length} of ${all} keys are lost:\n${lost.join("\n")}`);
       return `${all} keys: ${same} the same, ${changed.length} with a new value, ${replaced.length} of pods, events and the like gone; none lost`;
     });
-    await report.step("volumes", "never wanted by two machines", () => {
+    await report.step("volumes", "never requested by two machines", () => {
       const problems = controlPlane.problems();
       if (problems.length > 0) throw new Error(problems.join("\n"));
       return Promise.resolve("no problem");
@@ -79,7 +75,7 @@ async function refusedMoves(bench: Bench, report: Report, controlPlane: ControlP
     await bench.configure({ ...values, vpc: { ...vpc, verify } });
     try {
       const said = refused(await bench.up("member-a"), "learner");
-      if (controlPlane.machine("a").id !== before) throw new Error(`${said}, but the machine was ended`);
+      if (controlPlane.machine("a").id !== before) throw new Error(`${said}, but the machine was terminated`);
       return said;
     } finally {
       await etcd.remove(url, learner.id);
@@ -88,7 +84,7 @@ async function refusedMoves(bench: Bench, report: Report, controlPlane: ControlP
   });
 }
 
-/** Where nobody will ever answer. */
+/** An address that never answers. */
 const LEARNER = "https://127.0.0.1:1";
 
 /** What the program itself removes from the cluster in these stages. */
@@ -99,7 +95,7 @@ function quorumVerdict(seen: ControlPlaneData): string {
   const low = quorumLost(seen);
   if (low !== null)
     throw new Error(`${low.serving} of ${seen.members} voters served at ${new Date(low.at).toISOString()}`);
-  return `${looks} looks, never fewer than 2 of ${seen.members} voters`;
+  return `${looks} probes, never fewer than 2 of ${seen.members} voters`;
 }
 
 function apiVerdict({ api }: ControlPlaneData): string {

@@ -2,7 +2,7 @@
 
 export interface PoolSize {
   readonly name: string;
-  /** Instances of each of its groups: one group a zone. */
+  /** Instances per group. There is one group per zone. */
   readonly instances: number;
   readonly ingress: boolean;
 }
@@ -10,7 +10,7 @@ export interface PoolSize {
 export interface VpcSize {
   readonly zones: readonly string[];
   readonly pools: readonly PoolSize[];
-  /** Of the ingress controller. */
+  /** Applies to the ingress controller. */
   readonly ingressPods: number;
   /** Deployments of the application, and replicas of each. */
   readonly deployments: number;

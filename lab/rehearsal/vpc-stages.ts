@@ -19,14 +19,14 @@ export interface VpcRehearsal {
   readonly rate: number;
   /** Undefined: the plan's last stage. */
   readonly last: (typeof EARLY_ENDS)[number] | undefined;
-  /** Of the control plane: two for each member. */
+  /** Gives each control-plane member two machines. */
   readonly etcdMachines: boolean;
   /** One `up` for each stage: no ways back, no refusals, few previews. */
   readonly forwardOnly: boolean;
 }
 
 /**
- * Begins as users do: the old place exists, and `make adopt` writes its ids into the config.
+ * Starts as users do: the old VPC exists, and `make adopt` writes its ids into the config.
  * @returns the id of the control plane's security group
  */
 export async function adoptOldPlace(
@@ -71,7 +71,7 @@ export async function rehearseVpc(bench: Bench, report: Report, rehearsal: VpcRe
     report.seen(await watched.end());
     await report.step("traffic", "enough requests, none failed", () => watched.trafficVerdict());
     await report.step("budgets", "every budget kept at every moment", () => watched.budgetVerdict());
-    await report.step("data plane", "played every socket that it had to", () => {
+    await report.step("data plane", "simulated every required socket", () => {
       const problems = lab.dataPlane.problems();
       if (problems.length > 0) throw new Error(problems.join("\n"));
       return Promise.resolve("no problem");

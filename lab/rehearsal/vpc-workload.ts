@@ -1,4 +1,4 @@
-/** What runs on a rehearsed cluster: an ingress controller behind a NodePort, and applications under budgets. */
+/** A rehearsal's workload: an ingress controller behind a NodePort, and applications with PodDisruptionBudgets. */
 import type { Api } from "../../cluster/api.ts";
 import type { VpcSize } from "./vpc-size.ts";
 
@@ -9,7 +9,7 @@ const AT_ONCE = 16;
 /** Of pods that nothing answers for; an ingress pod drains its connections within it. */
 const GRACE_SECONDS = 10;
 
-/** Makes it all; pods stay Pending until there are nodes. */
+/** Creates the workload. Pods stay Pending until there are nodes. */
 export async function createWorkload(api: Api, size: VpcSize): Promise<void> {
   const apps = Array.from({ length: size.deployments }, (_, index) => ({
     name: `app-${index}`,

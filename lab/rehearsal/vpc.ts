@@ -9,7 +9,7 @@ import { rehearseMistakes } from "./vpc-mistakes.ts";
 import { nodesOf, podsOf, type VpcSize } from "./vpc-size.ts";
 import { rehearseVpc, type VpcRehearsal } from "./vpc-stages.ts";
 
-/** AWS's seconds that pass in one of the lab's. */
+/** Simulated AWS seconds per lab second. */
 const FACTOR = 10;
 
 export interface VpcOptions extends RehearsalOptions {

@@ -6,13 +6,13 @@ import type { Report } from "./report.ts";
 import { movesOnly, passed, unchanged } from "./verdicts.ts";
 import type { Watched } from "./watched.ts";
 
-/** Those whose previews may make nothing. */
+/** Stages whose previews must create nothing. */
 const HANDOVERS: readonly string[] = ["handover", "final-handover"];
-/** Whose previews are looked at for themselves: those, and the one that foresees the drain. */
+/** Stages whose previews are checked: those above, and the one that forecasts the drain. */
 const PREVIEWED: readonly string[] = ["drain", ...HANDOVERS];
-/** Where the rehearsal looks whether a full preview is true: a stack at rest changes nothing. */
+/** Stages at which a full preview verifies that a stack at rest changes nothing. */
 const RESTS: readonly string[] = ["baseline", "drain", "retired", "control-plane", "finished"];
-/** After this stage the rehearsal goes back one stage and comes again: what was switched is switched back under traffic. */
+/** After this stage the rehearsal goes back one stage and forward again, under traffic. */
 const BACK_AFTER: readonly string[] = ["dns", "traffic-local", "member-a", "api-address"];
 
 export class Walk {

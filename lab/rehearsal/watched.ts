@@ -1,4 +1,4 @@
-/** What is seen from the outside while a rehearsal goes on: the requests of its clients, and the API server's watch. */
+/** Observes the cluster from outside while a rehearsal goes on: the requests of its clients, and the API server's watch. */
 import path from "node:path";
 import { logOf, layoutOf } from "../cluster/layout.ts";
 import { startTraffic, type Traffic, type TrafficData } from "../traffic/index.ts";
@@ -50,14 +50,14 @@ export class Watched {
     return new Watched(traffic, watch, rate);
   }
 
-  /** The proof needs its number of requests, also where the machine was quick. */
+  /** The proof needs a minimum number of requests, even on a fast machine. */
   async enough(): Promise<void> {
     const deadline = Date.now() + 300_000;
     while (this.traffic.summary().sent < this.#least && Date.now() < deadline)
       await new Promise((resolve) => setTimeout(resolve, 500));
   }
 
-  /** Ends both; what could not be had is null, and its verdict says why. */
+  /** Stops both observers. A missing result is null, and its verdict says why. */
   async end(): Promise<{ traffic: TrafficData | null; world: WorldData | null }> {
     const [traffic, world] = await Promise.allSettled([this.traffic.stop(), this.watch.stop()]);
     return {
@@ -74,13 +74,13 @@ export class Watched {
     return seen;
   }
 
-  /** Only an eviction is a violation: budgets hold no pod that ends by other means. */
+  /** Only an eviction is a violation, because budgets do not protect pods that stop for other reasons. */
   async budgetVerdict(): Promise<string> {
     const world = await this.watch.stop();
     const { budgets, dips, evictions, gaps } = world;
     const violations = dips.filter(({ cause }) => cause === "eviction");
     const accepted = evictions.filter(({ code }) => code === 201);
-    const seen = `${budgets.length} budgets, ${accepted.length} evictions, ${violations.length} violations, ${dips.length - violations.length} moments below for other causes`;
+    const seen = `${budgets.length} budgets, ${accepted.length} evictions, ${violations.length} violations, ${dips.length - violations.length} dips below budget from other causes`;
     const blind = blindGaps(world);
     if (violations.length > 0 || blind.length > 0)
       throw new Error(`${seen}, ${blind.length} gaps in the watch while pods were evicted`);

@@ -1,4 +1,4 @@
-/** A long rehearsal in as many points as a chart has room for. */
+/** Reduces a long rehearsal to the number of points that fit in a chart. */
 
 export interface Bin<T> {
   /** Seconds since the start, and the length of the bin. */
@@ -34,7 +34,7 @@ export function sum<T>(items: readonly T[], value: (item: T) => number): number 
   return total;
 }
 
-/** The largest value; null where there is none. */
+/** The largest value; null if there is none. */
 export function highest<T>(items: readonly T[], value: (item: T) => number | null): number | null {
   let top: number | null = null;
   for (const item of items) {
@@ -44,7 +44,7 @@ export function highest<T>(items: readonly T[], value: (item: T) => number | nul
   return top;
 }
 
-/** The middle one of all values; null where there is none. */
+/** The median; null if there are no values. */
 export function median<T>(items: readonly T[], value: (item: T) => number | null): number | null {
   const sorted = items
     .map(value)

@@ -2,7 +2,7 @@
 import type { EngineEvent } from "../engine/index.ts";
 import type { StageChanges } from "./data.ts";
 
-/** Steps of a replacement beside the one that says `replace`. */
+/** The steps of a replacement other than `replace` itself. */
 const PARTS: ReadonlySet<string> = new Set(["create-replacement", "delete-replaced"]);
 
 export function changesOf(events: readonly EngineEvent[]): StageChanges {

@@ -13,7 +13,7 @@ import { clock } from "./text.ts";
 use([LineChart, BarChart, GridComponent, MarkAreaComponent, SVGRenderer]);
 
 const WIDTH = 1120;
-/** The same for all charts, so that moments stand below each other. */
+/** The same for all charts, so that their time axes line up. */
 const LEFT = 164;
 const RIGHT = 16;
 const TOP = 20;
@@ -110,7 +110,7 @@ function background({ bands, seconds }: ChartOptions): LineSeriesOption {
   };
 }
 
-/** Without what only echarts' own script in a browser would use. */
+/** Removes markup that only echarts' browser script would use. */
 function slim(svg: string): string {
   return svg
     .replace(/<style[^>]*>[\s\S]*?<\/style>\s*/gu, "")

@@ -1,4 +1,4 @@
-/** What the report says of a control plane that moves: its voters, and the calls of clients outside. */
+/** Reports on a moving control plane: its voters, and calls from outside clients. */
 import type { BarSeriesOption } from "echarts";
 import { fewest } from "../watch/voters.ts";
 import { bins, sum } from "./bins.ts";
@@ -26,7 +26,7 @@ export function voters({ data, seconds, bands }: Scene, controlPlane: ControlPla
   return {
     id: "voters",
     title: "Voters of etcd that serve",
-    text: `Asked ten times a second, ${count(looks)} times in all, with ${latency(worstPauseMs)} between two looks at most: never fewer than ${fewest(controlPlane.voters)?.serving.length ?? 0} of ${controlPlane.members}; a quorum is ${quorum}.`,
+    text: `Probed ten times a second, ${count(looks)} times in all, with ${latency(worstPauseMs)} between probes at most: never fewer than ${fewest(controlPlane.voters)?.serving.length ?? 0} of ${controlPlane.members}; a quorum is ${quorum}.`,
     legend: [
       { name: "voters that serve", color: OK },
       { name: "quorum", color: BAD },
@@ -69,7 +69,7 @@ export function apiCalls({ data, seconds, bands }: Scene, { api }: ControlPlaneD
   const { writes, reads } = api;
   return {
     id: "api-calls",
-    title: "Calls of the API from outside",
+    title: "API calls from outside",
     text: `By ${api.target}, per second: ${plural(writes.sent, "write")}, ${count(writes.failed)} failed; ${plural(reads.sent, "read")}, ${count(reads.failed)} failed. ${count(writes.retried + reads.retried)} were sent again as client-go does by default; the slowest took ${latency(Math.max(writes.slowestMs ?? 0, reads.slowestMs ?? 0))} with that.`,
     legend: [
       { name: "answered", color: OK },

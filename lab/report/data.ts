@@ -13,20 +13,20 @@ export interface RehearsalData {
   readonly finishedAt: number;
   /** Versions, sources of binaries, sizes: name and value, in the order in which they are shown. */
   readonly facts: readonly (readonly [name: string, value: string])[];
-  /** How many times shorter than configured the lab's delays were; null where no delay was scaled. */
+  /** How many times shorter than configured the lab's delays were; null if no delay was scaled. */
   readonly timeFactor: number | null;
   readonly steps: readonly Step[];
-  /** In the order in which they were gone to; a stage that was come back to is there again. */
+  /** In the order applied. A revisited stage appears again. */
   readonly stages: readonly StageData[];
-  /** Null where no traffic was sent. */
+  /** Null if no traffic was sent. */
   readonly traffic: TrafficData | null;
-  /** Null where nobody watched the API server. */
+  /** Null if the API server was not watched. */
   readonly world: WorldData | null;
-  /** Null where the control plane stayed as it was. */
+  /** Null if the control plane stayed as it was. */
   readonly controlPlane: ControlPlaneData | null;
 }
 
-/** From the moment on in which it had all its members. */
+/** Observations from the time the control plane had all its members. */
 export interface ControlPlaneData {
   /** How many voters there are; more than half of them are a quorum. */
   readonly members: number;
@@ -40,7 +40,7 @@ export interface Step {
   readonly stage: string;
   readonly what: string;
   readonly passed: boolean;
-  /** What was seen; of a failed step, why it failed. */
+  /** The step's result, or why it failed. */
   readonly seen: string;
   readonly seconds: number;
 }
@@ -61,7 +61,7 @@ export interface StageData {
 export interface StageChanges {
   /** Operation to number of resources, e.g. `{ create: 3, same: 41 }`. */
   readonly counts: Readonly<Record<string, number>>;
-  /** All that did not stay the same, by what the engine did; `failed create` and the like where it could not. */
+  /** Changed resources by operation; `failed create` and the like if the operation failed. */
   readonly resources: readonly { readonly name: string; readonly type: string; readonly op: string }[];
 }
 
@@ -72,6 +72,6 @@ export interface EvidenceData {
   readonly finishedAt: number;
   /** Relative to the report's folder. */
   readonly file: string;
-  /** Of the file's bytes, as they were when the report was written. */
+  /** Checksum of the file at the time the report was written. */
   readonly sha256: string;
 }

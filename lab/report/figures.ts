@@ -10,7 +10,7 @@ import { BAD, line, MOST_BINS, OK, step, type Figure, type Scene } from "./scene
 import { count, duration, latency, plural } from "./text.ts";
 import { bandsOf, spansOf } from "./timeline.ts";
 
-/** Of sides and load balancers, in the order in which they appear: the old one first. */
+/** Colours of sides and load balancers in order of appearance, old first. */
 const SERIES = ["var(--s1)", "var(--s2)", "var(--s3)", "var(--s4)"];
 const colorOf = (index: number): string => SERIES[index % SERIES.length] ?? OK;
 
@@ -77,7 +77,7 @@ function stages({ data, seconds, bands }: Scene): Figure {
   };
 }
 
-/** Of whole seconds only: the first and the last one were cut by the start and the end. */
+/** Uses whole seconds only, because the first and last are partial. */
 function whole({ seconds }: TrafficData): readonly SecondData[] {
   return seconds.slice(1, -1);
 }
@@ -131,7 +131,7 @@ function requests({ data, seconds, bands }: Scene, traffic: TrafficData): Figure
 
 function latencies({ data, seconds, bands }: Scene, traffic: TrafficData): Figure {
   const parts = bins(whole(traffic), data.startedAt, data.finishedAt, MOST_BINS);
-  // A logarithm has no place for 0.
+  // A logarithmic axis cannot show 0.
   const above = (value: number | null): number | null => (value === null ? null : Math.max(0.1, value));
   const points = (value: (items: readonly SecondData[]) => number | null): [number, number | null][] =>
     parts.map(({ from, items, seconds: length }) => [from + length / 2, above(value(items))]);
@@ -175,7 +175,7 @@ function balancers({ data, seconds, bands }: Scene, traffic: TrafficData): Figur
   return {
     id: "balancers",
     title: "Which load balancer served",
-    text: `Answered requests per second by the name that DNS led to. ${names.map((name) => `${name}: ${count(served(name))}`).join("; ")}.`,
+    text: `Answered requests per second by the name that DNS pointed to. ${names.map((name) => `${name}: ${count(served(name))}`).join("; ")}.`,
     legend: names.map((name, index) => ({ name, color: colorOf(index) })),
     picture: chart({
       height: 170,
@@ -257,7 +257,7 @@ const pods = (scene: Scene, world: WorldData): Figure =>
     {
       id: "pods",
       title: "Ready pods",
-      text: `Without those that stay with their node (DaemonSets, static pods), once a second. ${firstAndLast(world, "readyPods")}.`,
+      text: `Excluding pods tied to their node (DaemonSets, static pods), once a second. ${firstAndLast(world, "readyPods")}.`,
     },
     "readyPods",
   );
@@ -283,7 +283,7 @@ function evictions({ data, seconds, bands }: Scene, world: WorldData): Figure {
   return {
     id: "evictions",
     title: "Evictions",
-    text: `The eviction API's answers, from the audit log: ${count(accepted.length)} accepted${span}; ${count(refused.length)} refused by a budget, to be asked again${other === 0 ? "" : `; ${count(other)} answered otherwise`}.`,
+    text: `The eviction API's answers, from the audit log: ${count(accepted.length)} accepted${span}; ${count(refused.length)} refused by a budget, to be retried${other === 0 ? "" : `; ${count(other)} answered otherwise`}.`,
     legend: [
       { name: "accepted", color: OK },
       { name: "refused by a budget", color: "var(--s1)" },

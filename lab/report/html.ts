@@ -1,4 +1,4 @@
-/** HTML by templates in which everything is text unless it is HTML already. */
+/** HTML templates that escape every value that is not already HTML. */
 
 export class Html {
   readonly text: string;

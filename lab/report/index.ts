@@ -21,7 +21,7 @@ export async function writeReport(folder: string, data: RehearsalData): Promise<
   await writeFile(path.join(folder, "report.html"), page(whole));
 }
 
-/** Evidence carries its stage's name and time: a stage that was gone to twice has it where it was made. */
+/** Matches evidence by stage name and time, because a stage can be applied twice. */
 async function withEvidence(folder: string, data: RehearsalData): Promise<RehearsalData> {
   const found = await readEvidence(folder);
   const stages = spansOf(data).map(({ stage, from, to }) => ({

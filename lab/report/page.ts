@@ -100,7 +100,7 @@ function tiles({ traffic: sent, world, controlPlane, stages: all }: RehearsalDat
   if (controlPlane !== null) {
     const { voters, members, api } = controlPlane;
     const least = fewest(voters)?.serving.length ?? 0;
-    shown.push(["Voters at the least", `${least} of ${members}`, `${count(voters.looks)} looks`]);
+    shown.push(["Fewest voters", `${least} of ${members}`, `${count(voters.looks)} looks`]);
     const again = count(api.writes.retried + api.reads.retried);
     shown.push(["Failed API calls", count(api.writes.failed + api.reads.failed), `sent again: ${again}`]);
   }
@@ -198,7 +198,7 @@ function budgets(data: RehearsalData): Html | null {
       ${
         world.gaps.length === 0
           ? "The watches never broke."
-          : `The watches broke ${plural(world.gaps.length, "time")}, for ${duration(unseen)} in sum (${[...new Set(world.gaps.map(({ what }) => what))].join(", ")}): of that time only the outcome was seen.`
+          : `The watches broke ${plural(world.gaps.length, "time")}, for ${duration(unseen)} in sum (${[...new Set(world.gaps.map(({ what }) => what))].join(", ")}): only the state after each gap was observed.`
       }
     </p>
     ${world.budgets.length === 0 ? html`<p>There was none.</p>` : budgetTable(world, spans, startedAt)}
@@ -210,8 +210,10 @@ function dips(data: RehearsalData): Html | null {
   const { world, startedAt } = data;
   const found = world === null ? null : dipTable(world, spansOf(data), startedAt);
   if (found === null) return null;
-  return html`<h3>Below what they want</h3>
-    <p>Only an eviction is a violation: budgets do not hold a pod that fails or is deleted by other means.</p>
+  return html`<h3>Below the required minimum</h3>
+    <p>
+      Only an eviction is a violation: budgets do not protect a pod that fails or is deleted by other means.
+    </p>
     ${found}`;
 }
 

@@ -7,7 +7,7 @@ import type { Html } from "./html.ts";
 export interface Figure {
   readonly id: string;
   readonly title: string;
-  /** What there is to see, for those who cannot. */
+  /** The chart's text alternative. */
   readonly text: string;
   readonly legend: readonly { readonly name: string; readonly color: string }[];
   readonly picture: Html;
@@ -32,7 +32,7 @@ export const line = (name: string, color: string, data: [number, number | null][
   itemStyle: { color },
 });
 
-/** Until the next value: what was counted stays so until it is counted again. */
+/** Each value holds until the next one. */
 export const step = (name: string, color: string, data: [number, number | null][]): LineSeriesOption => ({
   ...line(name, color, data),
   step: "end",

@@ -9,12 +9,12 @@ import { placeOf, spansOf, type Span } from "./timeline.ts";
 
 interface Column<T> {
   readonly title: string;
-  /** Figures stand below each other. */
+  /** Aligns numbers in a column. */
   readonly number?: boolean;
   readonly cell: (row: T) => Html | string;
 }
 
-/** Wide tables scroll by themselves, also by keyboard. */
+/** Wide tables scroll individually, also by keyboard. */
 function table<T>(label: string, rows: readonly T[], columns: readonly Column<T>[]): Html {
   const kind = (column: Column<T>): string => (column.number === true ? "number" : "text");
   return html`<div class="scroll" role="region" aria-label="${label}" tabindex="0">
@@ -188,7 +188,7 @@ const signed = (margin: number): Html | string =>
 export function dipTable({ dips }: WorldData, spans: readonly Span[], startedAt: number): Html | null {
   if (dips.length === 0) return null;
   return folded(
-    "Budgets below what they want",
+    "Budgets below their required minimum",
     [...dips].sort((a, b) => Number(b.cause === "eviction") - Number(a.cause === "eviction") || a.at - b.at),
     [
       { title: "at", number: true, cell: ({ at }) => clock((at - startedAt) / 1000) },
@@ -224,7 +224,7 @@ export function stepTable(steps: readonly Step[]): Html {
   ]);
 }
 
-/** What a step saw may be a whole output: its first line, and the rest folded. */
+/** A step's result may be long, so everything after its first line is folded. */
 function seenOf(seen: string): Html | string {
   const [first = "", ...rest] = seen.trimEnd().split("\n");
   if (rest.length === 0) return first;

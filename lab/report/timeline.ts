@@ -1,4 +1,4 @@
-/** Which stage was under way when: what charts shade and tables count by. */
+/** The time span of each stage, used to shade charts and group table rows. */
 import type { Band } from "./chart.ts";
 import type { RehearsalData, StageData } from "./data.ts";
 
@@ -29,7 +29,7 @@ export function placeOf(spans: readonly Span[], at: number): string {
   return span === null ? "before the first stage" : `${span.number} ${span.stage.name}`;
 }
 
-/** A band is bad where a request failed or an eviction took what a budget held. */
+/** A band is bad if a request failed or an eviction violated a budget. */
 export function bandsOf(data: RehearsalData): Band[] {
   const { traffic, world, controlPlane, startedAt } = data;
   const seconds = (at: number): number => (at - startedAt) / 1000;

@@ -5,11 +5,11 @@ import { count, plural } from "./text.ts";
 
 export interface Verdict {
   readonly passed: boolean;
-  /** What speaks against it, one sentence each. */
+  /** The reasons for failure, one sentence each. */
   readonly reasons: readonly string[];
 }
 
-/** Steps alone do not make it: one dropped request, or one eviction too many, and it has failed. */
+/** One dropped request or one eviction too many fails the rehearsal, even if every step passed. */
 export function verdictOf({ steps, traffic, world, controlPlane }: RehearsalData): Verdict {
   const reasons: string[] = [];
   if (steps.length === 0) reasons.push("Nothing was tried.");
@@ -21,7 +21,7 @@ export function verdictOf({ steps, traffic, world, controlPlane }: RehearsalData
     if (traffic.sent === 0) reasons.push("No request was sent.");
     if (traffic.end === "died") reasons.push("The traffic client died: its figures prove nothing.");
     if (traffic.end === "limit")
-      reasons.push("The traffic client reached its bound before the end: what came after was not tried.");
+      reasons.push("The traffic client reached its bound before the end: the rest was not tested.");
   }
   if (world !== null) {
     const violations = world.dips.filter(({ cause }) => cause === "eviction");
