@@ -17,7 +17,7 @@ rehearse: node_modules/.ready ## take a real cluster through a whole plan on thi
 test: node_modules/.ready toolchain ## the quick tests, and each plan once from first stage to last on a lab
 	@vitest run --project fast --project parts --project plans
 
-test-all: node_modules/.ready toolchain ## every test: also kill -9 in each stage, ways back, faults, and 200 nodes
+test-all: node_modules/.ready toolchain ## every test: also kill -9 during stages, ways back, faults, and 200 nodes
 	@node lab/rehearsal/main.ts --last retired --out out/test-all
 	@vitest run
 
