@@ -31,18 +31,16 @@ export const foreignTargetsNone = condition(
     return aws.groups
       .filter(({ name }) => groups.includes(name))
       .flatMap(({ name, targetGroupArns }) =>
-        targetGroupArns
-          .filter(isForeign)
-          .map((arn) =>
-            GROUP_FOREIGN_TARGETS(
-              `Auto Scaling group ${name}`,
-              `is attached to target group ${arn}, which is not part of this stack`,
-              {
-                severity: neededAt === undefined ? "refuse" : "warn",
-                repair: `before ${stage}, move that load balancer's traffic to the new workers. Then run: aws autoscaling detach-load-balancer-target-groups --auto-scaling-group-name '${name}' --target-group-arns ${arn}`,
-              },
-            ),
+        targetGroupArns.filter(isForeign).map((arn) =>
+          GROUP_FOREIGN_TARGETS(
+            `Auto Scaling group ${name}`,
+            `is attached to target group ${arn}, which is not part of this stack`,
+            {
+              severity: neededAt === undefined ? "refuse" : "warn",
+              repair: `before ${stage}, move that load balancer's traffic to the new workers. Then run: aws autoscaling detach-load-balancer-target-groups --auto-scaling-group-name '${name}' --target-group-arns ${arn}`,
+            },
           ),
+        ),
       );
   },
   ["aws"],
