@@ -98,6 +98,8 @@ export interface GroupFacts {
   /** It has a mixed instances policy. Not read from files. */
   readonly mixedPolicy?: boolean;
   readonly targetGroupArns: readonly string[];
+  /** The names of attached Classic Load Balancers. Absent if there are none. */
+  readonly classicBalancers?: readonly string[];
   readonly tags: Tags;
 }
 
@@ -125,6 +127,13 @@ export interface LoadBalancerFacts {
   readonly arn: string;
   readonly name: string;
   readonly dnsName: string;
+  /** `network`, `application`, `gateway` or `classic`. Absent if unknown. A Classic Load Balancer's `arn` is its name. */
+  readonly kind?: string;
+  readonly internal?: boolean;
+  /** The hosted zone that an alias record names along with `dnsName`. */
+  readonly aliasZoneId?: string;
+  /** The instances of a Classic Load Balancer, which has no target groups. */
+  readonly targets?: readonly TargetFacts[];
   readonly vpcId: string;
   /** `active`, `provisioning`, … */
   readonly state: string;
@@ -214,6 +223,8 @@ export interface RecordFacts {
   readonly ttlSeconds: number | null;
   /** Identifies one of several records with a routing policy, such as weighted records. */
   readonly setIdentifier?: string;
+  /** An alias record. Its one value is the target's DNS name. */
+  readonly alias?: { readonly zoneId: string; readonly evaluatesHealth: boolean };
   /** Without final dots. */
   readonly values: readonly string[];
 }

@@ -188,7 +188,20 @@ export interface ServiceFacts {
   readonly healthCheck?: { readonly intervalSeconds?: number; readonly unhealthyThreshold?: number };
   /** The labels of the nodes that a controller registers with its AWS load balancer; "" matches any value. Absent if it registers no nodes. */
   readonly targetNodeLabels?: Readonly<Record<string, string>>;
-  readonly ports: readonly { readonly port: number; readonly nodePort: number | null }[];
+  /** The host names in `status.loadBalancer`. Absent if there are none. */
+  readonly balancerHosts?: readonly string[];
+  /** `loadBalancerSourceRanges`, or the annotation that stands for it. Absent if every client is allowed. */
+  readonly sourceRanges?: readonly string[];
+  /** The GitOps or package tool that applies it, such as `Argo CD application shop`. */
+  readonly managedBy?: string;
+  readonly ports: readonly {
+    readonly port: number;
+    readonly nodePort: number | null;
+    /** Absent if it equals `port`. */
+    readonly targetPort?: number | string;
+    /** Absent for TCP. */
+    readonly protocol?: string;
+  }[];
 }
 
 /** One endpoint in a Service's EndpointSlices. */

@@ -12,6 +12,7 @@ import {
   MaxCutConnections,
   NEW_BALANCER,
   Port,
+  SecurityGroupId,
   Tags,
   Ttl,
   YesNo,
@@ -96,11 +97,7 @@ const Move = z.strictObject({
 
 export const ControlPlane = z.strictObject({
   /** The control plane's security group. It and the new workers' group allow traffic from each other. */
-  securityGroup: ruled(
-    z.string().regex(/^sg-[0-9a-f]{8,17}$/),
-    "the id of a security group",
-    "such as sg-0123456789abcdef0; see `aws ec2 describe-instances` of a control-plane machine",
-  ).optional(),
+  securityGroup: SecurityGroupId.optional(),
   /** The API server's port on its machines. It is opened to the new VPC's CIDRs for calls through a load balancer. */
   apiPort: Port.default(6_443),
   /** The control plane's CIDRs, if no security group can be named. New workers allow them on every port. */

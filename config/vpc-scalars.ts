@@ -123,3 +123,9 @@ export const MaxCutConnections = ruled(
   "a whole number of connections, 0 or more",
   "leave it out unless unknown clients keep the old load balancer busy",
 ).default(0);
+
+export const SecurityGroupId = ruled(
+  z.string().regex(/^sg-[0-9a-f]{8,17}$/),
+  "the id of a security group",
+  "such as sg-0123456789abcdef0; see `aws ec2 describe-instances`",
+);

@@ -1,13 +1,12 @@
-/** Settings of the plan `vpc`. Rules that span several of them (overlaps, names with the suffix) are in analysis/vpc/. */
+/** Settings of the plan `vpc` in adopt mode. Rules that span several of them (overlaps, names with the suffix) are in analysis/vpc/. */
 import { z } from "zod";
-import { count, Drain, Etcd, Verify } from "./parts.ts";
-import { Cidr, DnsLabel, FilePath, LabelKey, LabelValue, ruled, webUrl } from "./scalars.ts";
+import { Cidr, DnsLabel, FilePath, ruled } from "./scalars.ts";
+import { COMMON_SETTINGS, Labels, RecordNames, Size, Taint, VpcCidrs } from "./vpc-common.ts";
 import { ControlPlane } from "./vpc-control-plane.ts";
 import {
   AwsName,
   ClientCidrs,
   DeregistrationDelay,
-  domainName,
   HEALTH_CHECK,
   hostName,
   Image,
@@ -15,7 +14,6 @@ import {
   MaxCutConnections,
   NEW_BALANCER,
   Port,
-  Region,
   Resolvers,
   Tags,
   Ttl,
@@ -23,13 +21,6 @@ import {
   Zone,
   ZoneId,
 } from "./vpc-scalars.ts";
-
-/** Node labels. */
-const Labels = ruled(
-  z.record(LabelKey, LabelValue),
-  "a map of labels with string values",
-  'write it as { team: "shop" }',
-);
 
 const Subnets = z.strictObject({
   /** The subnet for workers and for an internal load balancer. */
@@ -42,8 +33,7 @@ const Subnets = z.strictObject({
 const Network = z.strictObject({
   /** Its tag `Name`, by which commands find it. */
   name: AwsName,
-  /** The first CIDR is the VPC's primary one; the others are secondary. */
-  cidrs: ruled(z.array(Cidr).min(1), "a list of CIDRs", 'write it as ["10.1.0.0/16"]'),
+  cidrs: VpcCidrs,
   zones: ruled(
     z.record(Zone, Subnets).refine((zones) => Object.keys(zones).length > 0, "at least one zone"),
     "a map from availability zone to its subnets",
@@ -53,28 +43,11 @@ const Network = z.strictObject({
   natGateways: YesNo.default(false),
 });
 
-const TaintEffect = ruled(
-  z.enum(["NoSchedule", "PreferNoSchedule", "NoExecute"]),
-  "NoSchedule, PreferNoSchedule or NoExecute",
-  "see `kubectl explain node.spec.taints`",
-);
-
-const Taint = z.strictObject({ key: LabelKey, value: LabelValue.default(""), effect: TaintEffect });
-
-const Instances = ruled(
-  z.number().int().min(0).max(5_000),
-  "a whole number of instances",
-  "give a number from 0 to 5000",
-);
-
 const DiskGiB = ruled(
   z.number().int().min(1).max(16_384),
   "a whole number of GiB",
   "give at least the size of the image",
 );
-
-/** The size of one Auto Scaling group. A pool has one group per zone and purchase option. */
-const Size = z.strictObject({ min: Instances, desired: Instances, max: Instances });
 
 export const PURCHASES = ["on-demand", "spot"] as const;
 
@@ -218,19 +191,7 @@ const Dns = z.strictObject({
   /** Apex of the zone, without a final dot. */
   zone: hostName("apps.example.com"),
   /** The DNS names that point to the ingress. */
-  names: ruled(
-    z
-      .array(
-        ruled(
-          domainName("(\\*\\.)?"),
-          "a domain name in lower case, without a final dot; its first label may be *",
-          "write it as shop.apps.example.com or *.apps.example.com",
-        ),
-      )
-      .min(1),
-    "a list of names, at least one",
-    'write it as ["*.apps.example.com"]',
-  ),
+  names: RecordNames,
   ttlSeconds: Ttl.default(60),
   /** The resolvers to query. Default: the zone's name servers, found through the system's resolver. */
   resolvers: Resolvers,
@@ -248,31 +209,9 @@ const Finish = z.strictObject({
 });
 
 export const VpcConfig = z.strictObject({
-  aws: z.strictObject({
-    region: Region,
-    /** A custom endpoint for all services, such as a lab or a gateway. */
-    endpoint: webUrl("all of AWS's APIs", "leave it out for AWS's own endpoints").optional(),
-  }),
-  /** Value of the tag `KubernetesCluster` on all of the cluster's resources. */
-  clusterTag: ruled(
-    // It is part of a security group's description, which allows only these characters, and at most 255.
-    z.string().regex(/^[A-Za-z0-9 ._:/@+=-]{1,200}$/),
-    "the value of the tag KubernetesCluster: 1 to 200 letters, digits, spaces and ._:/@+=-",
-    "see `aws ec2 describe-instances`",
-  ),
-  pods: Cidr,
-  services: Cidr,
-  /** Pods get their addresses from the VPC, as with the AWS VPC CNI. */
-  podsAreVpcAddresses: YesNo.default(false),
+  ...COMMON_SETTINGS,
   old: Network,
   new: Network,
-  /** Appended to the name of every new resource that would otherwise have the same name as an old one. */
-  suffix: ruled(
-    // The naming rules refuse an empty suffix and explain why.
-    z.string().regex(/^(-[a-z0-9-]*[a-z0-9])?$/),
-    "'-' and a short word of a-z, 0-9 and '-', which does not end with '-'",
-    "write it as -migration",
-  ).default("-migration"),
   peering: z
     .strictObject({
       /** The new VPC's region, if it differs. Security-group references do not cross regions. */
@@ -288,18 +227,6 @@ export const VpcConfig = z.strictObject({
   pools: ruled(z.array(Pool).min(1), "a list of pools, at least one", "describe each pool of the cluster"),
   ingress: Ingress,
   dns: Dns,
-  // Each key has a default, so that a partly configured group keeps the remaining defaults.
-  taint: Taint.extend({
-    key: LabelKey.default("migration"),
-    value: LabelValue.default("migration"),
-    effect: TaintEffect.default("NoSchedule"),
-  }).prefault({}),
-  drain: Drain.extend({
-    maxNodesAtOnce: count("a whole number of nodes").default(20),
-    /** Drain only nodes that have all of these labels; default: every worker of the old VPC. */
-    labels: Labels.default({}),
-  }).prefault({}),
-  etcd: Etcd,
   /** The ids of existing resources, by Pulumi name. Stage `baseline` imports them instead of creating them. */
   adopt: ruled(
     z.record(
@@ -309,7 +236,6 @@ export const VpcConfig = z.strictObject({
     "a map from Pulumi name to id",
     'write it as { network-prod-vpc: "vpc-0123456789abcdef0" }',
   ).default({}),
-  verify: Verify.prefault({}),
   /** If this is not set, the suffix, the peering and the old VPC remain after `retired`. */
   finish: Finish.optional(),
 });

@@ -9,6 +9,10 @@ export const AwsAccess = z.strictObject({
   clusterTag: z.string(),
   /** The `Name` tags of the VPCs to read. */
   vpcs: z.array(z.string()),
+  /** Auto Scaling groups that belong to the cluster whatever their tags, and so do their instances. */
+  groups: z.array(z.string()).optional(),
+  /** Also reads Classic Load Balancers, which takes separate calls. */
+  classic: z.boolean().optional(),
   /** Hosted zones whose records are read. */
   zoneIds: z.array(z.string()),
   /** The EBS volumes of the control plane's members. Default: none. */
