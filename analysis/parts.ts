@@ -45,6 +45,7 @@ export const AWS_PARTS: Sources<AwsFacts> = {
 export const WORLD_PARTS = {
   artefacts: ["the artefacts of earlier stages", LIVE_ONLY],
   aws: ["AWS resources", "aws ec2, autoscaling, elbv2 describe-…"],
+  balancers: ["the load balancers' settings", LIVE_ONLY],
   dns: ["the resolvers' answers", LIVE_ONLY],
   etcd: ["etcd's status and version", "etcdctl endpoint status --cluster -w json"],
   interfaces: ["network interfaces", "aws ec2 describe-network-interfaces"],
@@ -55,6 +56,7 @@ export const WORLD_PARTS = {
   ranges: ["the CIDRs", "the stack's config file"],
   resources: ["planned resources", "pulumi preview --json"],
   snapshot: ["the etcd snapshot", "its file, or the evidence of the command that took it"],
+  sources: ["the launch templates of the groups to copy", LIVE_ONLY],
   tenants: ["gateways, VPC endpoints and network ACLs", LIVE_ONLY],
 } as const satisfies Partial<Sources<World>>;
 

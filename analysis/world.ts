@@ -1,9 +1,18 @@
 /** The facts that conditions and checks judge. An optional field is undefined if it was not read. */
 import type { AwsFacts, DnsAnswer, InterfaceFacts, NamedFacts, VpcDependentFacts } from "./aws.ts";
+import type { BalancerSettings } from "./balancers.ts";
 import type { EngineStep } from "./engine/step.ts";
-import type { EtcdMemberFacts, KubeadmFacts, Member, SnapshotFacts } from "./etcd/facts.ts";
+import type {
+  EtcdMemberFacts,
+  EtcdVolumeFacts,
+  KubeadmFacts,
+  Member,
+  OtherEtcdFacts,
+  SnapshotFacts,
+} from "./etcd/facts.ts";
 import type { Inventory } from "./inventory.ts";
 import type { LoadFacts, MachineConfigFacts, TalosFacts, TokenFacts } from "./server/facts.ts";
+import type { SourceFacts } from "./vpc/copy/source.ts";
 import type { RangeSettings } from "./vpc/settings.ts";
 
 export interface Artefact {
@@ -31,6 +40,10 @@ export interface World {
   readonly tenants?: readonly VpcDependentFacts[];
   /** The EC2 resources whose `Name` tag contains the requested text. */
   readonly named?: readonly NamedFacts[];
+  /** The Auto Scaling groups that copy mode copies, and their copies. */
+  readonly sources?: SourceFacts;
+  /** The listeners and attributes of the load balancers in the VPCs of `aws`. */
+  readonly balancers?: readonly BalancerSettings[];
   readonly dns?: readonly DnsAnswer[];
   /** Raw Kubernetes objects, including custom resources. */
   readonly objects?: readonly unknown[];
@@ -38,6 +51,9 @@ export interface World {
   readonly objectsIncomplete?: boolean;
   /** etcd's member list, with the health that each endpoint reports. */
   readonly members?: readonly Member[];
+  /** Further etcd clusters by name, such as kOps' `events`. */
+  readonly otherEtcd?: Readonly<Record<string, OtherEtcdFacts>>;
+  readonly etcdVolumes?: readonly EtcdVolumeFacts[];
   readonly apiServers?: readonly ApiServerFacts[];
   /** The version of the kubectl that wrote the files. */
   readonly kubectl?: string;
@@ -115,10 +131,12 @@ export type Need =
   | "apiServers"
   | "artefacts"
   | "aws"
+  | "balancers"
   | "callers"
   | "candidate"
   | "dns"
   | "etcd"
+  | "etcdVolumes"
   | "interfaces"
   | "kubeadm"
   | "listening"
@@ -126,7 +144,9 @@ export type Need =
   | "members"
   | "named"
   | "now"
+  | "otherEtcd"
   | "server"
+  | "sources"
   | "talos"
   | "tenants"
   | "tokens";

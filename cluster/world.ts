@@ -9,8 +9,8 @@ import { readApiCallers } from "./api-callers.ts";
 import type { Api } from "./api.ts";
 import { readArtefacts } from "./artefacts.ts";
 import { AwsAccess } from "./aws/access.ts";
-import { queryDns, DnsAccess } from "./dns.ts";
-import { EtcdAccess, EtcdTool, readEtcd } from "./etcd/tool.ts";
+import { readDns, DnsAccess } from "./dns.ts";
+import { EtcdAccess, EtcdTool, OtherEtcdAccess, readEtcd, readOtherEtcd } from "./etcd/tool.ts";
 import { readInventory } from "./inventory.ts";
 import { readKubeadmConfig } from "./kubeadm.ts";
 import { LoadAccess, readLoad } from "./prometheus.ts";
@@ -22,8 +22,11 @@ import { readTokens } from "./talos/tokens.ts";
 /** How to reach the parts outside the Kubernetes API. Each key is the name of a need. */
 export const Reads = z.strictObject({
   aws: AwsAccess.optional(),
+  /** `groups` names the old groups and their copies. */
+  sources: z.strictObject({ aws: AwsAccess, groups: z.array(z.string()) }).optional(),
   dns: DnsAccess.optional(),
   etcd: EtcdAccess.optional(),
+  otherEtcd: OtherEtcdAccess.optional(),
   talos: TalosAccess.optional(),
   /** The file with the new machine's config. */
   candidate: z.string().optional(),
@@ -105,7 +108,13 @@ const READERS: Readonly<Record<Readable, Reader>> = {
     aws?.namePart === undefined
       ? undefined
       : { named: await (await awsReader()).readNamedBy(aws, aws.namePart, signal) },
-  dns: async ({ reads: { dns }, signal }) => dns && { dns: await queryDns(dns, signal) },
+  sources: async ({ reads: { sources }, signal }) =>
+    sources && {
+      sources: await (await import("./aws/sources.ts")).readSources(sources.aws, sources.groups, signal),
+    },
+  balancers: async ({ reads: { aws }, signal }) =>
+    aws && { balancers: await (await import("./aws/listeners.ts")).readBalancerSettings(aws, signal) },
+  dns: async ({ reads: { dns, aws }, signal }) => dns && { dns: await readDns(dns, aws, signal) },
 
   etcd: async ({ reads, signal, onFailure }, needs) => {
     if (reads.etcd === undefined) return undefined;
@@ -115,6 +124,10 @@ const READERS: Readonly<Record<Readable, Reader>> = {
     const etcd = await tool.status();
     return needs.has("members") ? { etcd, members: await tool.members(etcd) } : { etcd };
   },
+  otherEtcd: async ({ reads: { otherEtcd }, signal }) =>
+    otherEtcd && { otherEtcd: await readOtherEtcd(otherEtcd, signal) },
+  etcdVolumes: async ({ reads: { aws }, signal }) =>
+    aws && { etcdVolumes: await (await import("./aws/etcd-volumes.ts")).readEtcdVolumes(aws, signal) },
 
   talos: async ({ reads: { talos }, signal }) => talos && { talos: await readTalos(talos, signal) },
   candidate: async ({ reads: { candidate }, signal }) =>

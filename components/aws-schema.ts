@@ -10,6 +10,8 @@ export interface Property {
   readonly resets: boolean;
   /** The type of a nested block or of a list's blocks, such as `lb.TargetGroupHealthCheck`. */
   readonly block: string | undefined;
+  /** The provider also uses strings for booleans that may be unset. */
+  readonly isString: boolean;
 }
 
 export type Schema = ReadonlyMap<string, Property>;
@@ -52,6 +54,7 @@ function blockSchema(type: string): Schema {
 
 const property = (type: string, resets: boolean): Property => ({
   resets,
+  isString: /^string\b/.test(type),
   block: /^outputs\.([\w.]+)/.exec(type)?.[1],
 });
 

@@ -6,6 +6,7 @@ export {
   Group as AutoScalingGroup,
   type GroupArgs as AutoScalingGroupArgs,
 } from "@pulumi/aws/autoscaling/group.js";
+export { LifecycleHook } from "@pulumi/aws/autoscaling/lifecycleHook.js";
 export { Volume } from "@pulumi/aws/ebs/volume.js";
 export { Eip } from "@pulumi/aws/ec2/eip.js";
 export { InternetGateway } from "@pulumi/aws/ec2/internetGateway.js";
@@ -26,6 +27,7 @@ export { Role } from "@pulumi/aws/iam/role.js";
 export { RolePolicy } from "@pulumi/aws/iam/rolePolicy.js";
 export { RolePolicyAttachment } from "@pulumi/aws/iam/rolePolicyAttachment.js";
 export { Listener } from "@pulumi/aws/lb/listener.js";
+export { ListenerCertificate } from "@pulumi/aws/lb/listenerCertificate.js";
 export { LoadBalancer } from "@pulumi/aws/lb/loadBalancer.js";
 export { TargetGroup } from "@pulumi/aws/lb/targetGroup.js";
 export { Provider } from "@pulumi/aws/provider.js";

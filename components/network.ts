@@ -4,8 +4,8 @@ import { childOf } from "./child-options.ts";
 import { tagsOf, type Tags } from "./tags.ts";
 
 export interface ZoneRanges {
-  /** CIDR of the subnet for workers. */
-  readonly private: string;
+  /** CIDR of the subnet for workers without a public address. */
+  readonly private?: string | undefined;
   /** CIDR of the subnet for internet-facing load balancers and NAT gateways. */
   readonly public?: string | undefined;
 }
@@ -17,7 +17,7 @@ export interface NetworkArgs {
   /** The VPC's primary CIDR, followed by its secondary CIDRs. */
   readonly cidrs: readonly string[];
   readonly zones: Readonly<Record<string, ZoneRanges>>;
-  /** Creates a NAT gateway in each zone, so that private subnets reach the internet. Each zone then needs a public subnet. */
+  /** Creates a NAT gateway for each private subnet, so that it reaches the internet. Its zone then needs a public subnet. */
   readonly nat: boolean;
   /** The engine refuses to delete or replace the VPC, its subnets and the NAT addresses, which cannot be restored. */
   readonly protect: boolean;
@@ -32,17 +32,17 @@ export const privateRoutes = (zone: string): string => `private-${zone}`;
 const ROLE = { private: "kubernetes.io/role/internal-elb", public: "kubernetes.io/role/elb" } as const;
 
 /**
- * One VPC in any number of zones. Each zone has a private subnet, and a public one if its CIDR is given. The public subnets
+ * One VPC in any number of zones. Each zone has a private subnet, a public one, or both. The public subnets
  * share a route table. Each private subnet has a separate one, because it may have a separate NAT gateway.
  */
 export class Network extends pulumi.ComponentResource {
   readonly vpcId: pulumi.Output<string>;
   readonly cidrs: readonly string[];
-  /** Subnet IDs by zone. */
+  /** Subnet IDs by zone, for the zones that have a private subnet. */
   readonly privateSubnets: Readonly<Record<string, pulumi.Output<string>>>;
   /** Subnet IDs by zone, for the zones that have a public subnet. */
   readonly publicSubnets: Readonly<Record<string, pulumi.Output<string>>>;
-  /** Every route table in use: {@link PUBLIC_ROUTES} if there is a public subnet, {@link privateRoutes} of each zone. */
+  /** Every route table in use: {@link PUBLIC_ROUTES} if there is a public subnet, {@link privateRoutes} of each private subnet. */
   readonly routeTables: Readonly<Record<string, pulumi.Output<string>>>;
   /** For `dependsOn`: all resources, including the routes to the internet. */
   readonly resources: readonly pulumi.CustomResource[];
@@ -53,7 +53,9 @@ export class Network extends pulumi.ComponentResource {
     super("cluster-migration:aws:Network", name, {}, opts);
     const build = new NetworkBuilder(name, args, cidrs, childOf(this, opts));
     const zones = Object.entries(args.zones);
-    const privateSubnets = zones.map(([zone, cidrs]) => build.subnet("private", zone, cidrs.private));
+    const privateSubnets = zones.flatMap(([zone, cidrs]) =>
+      cidrs.private === undefined ? [] : [build.subnet("private", zone, cidrs.private)],
+    );
     const publicSubnets = zones.flatMap(([zone, cidrs]) =>
       cidrs.public === undefined ? [] : [build.subnet("public", zone, cidrs.public)],
     );
@@ -65,7 +67,8 @@ export class Network extends pulumi.ComponentResource {
       build.defaultRoute(PUBLIC_ROUTES, table, { gatewayId: gateway.id });
       for (const one of publicSubnets) build.association("public", one, table);
       tables.push([PUBLIC_ROUTES, table]);
-      if (args.nat) for (const one of publicSubnets) nats.set(one.zone, build.natGateway(one, gateway));
+      const withPrivate = publicSubnets.filter(({ zone }) => args.zones[zone]?.private !== undefined);
+      if (args.nat) for (const one of withPrivate) nats.set(one.zone, build.natGateway(one, gateway));
     }
     for (const one of privateSubnets) {
       const key = privateRoutes(one.zone);
@@ -248,6 +251,9 @@ function validatedCidrs(
   const without = names.filter((zone) => zones[zone]?.public === undefined);
   if (first === undefined) throw refusal("has no CIDR: set cidrs");
   if (names.length === 0) throw refusal("has no zone: set zones");
+  const empty = without.filter((zone) => zones[zone]?.private === undefined);
+  if (empty.length > 0)
+    throw refusal(`has no subnet in ${empty.join(", ")}: give each zone a private or a public CIDR`);
   if (nat && without.length > 0) {
     throw refusal(
       `has NAT gateways and no public subnet for them in ${without.join(", ")}: give each zone a public CIDR, or set nat to false`,

@@ -5,6 +5,7 @@ import { childOf } from "./child-options.ts";
 import { networkBalancer, type BalancerHealthCheck } from "./network-balancer.ts";
 import { slug } from "./network.ts";
 import { tagsOf } from "./tags.ts";
+import { workerSecurityGroup } from "./worker-security-group.ts";
 
 export interface SharedNames {
   readonly securityGroup: string;
@@ -131,34 +132,13 @@ function securityGroup(
   args: SharedWorkersArgs,
   childOptions: pulumi.CustomResourceOptions,
 ): [aws.SecurityGroup, ...pulumi.CustomResource[]] {
-  const { clusterTag, ingress, network } = args;
+  const { ingress, network } = args;
   const groupName = suffixed(args.names.securityGroup, args.suffix);
-  const group = new aws.SecurityGroup(
-    `${name}-security-group`,
-    {
-      name: groupName,
-      description: `Workers of ${clusterTag}`,
-      vpcId: network.vpcId,
-      tags: tagsOf(clusterTag, groupName),
-    },
-    // AWS cannot change a description, so an existing group keeps the one that it has.
-    pulumi.mergeOptions(childOptions, { ...CREATE_BEFORE_DELETE, ignoreChanges: ["description"] }),
+  const { group, rule, inbound, out } = workerSecurityGroup(
+    name,
+    { ...args, groupName, vpcId: network.vpcId },
+    childOptions,
   );
-  const rule = (part: string, description: string) => ({
-    securityGroupId: group.id,
-    description,
-    tags: tagsOf(clusterTag, `${groupName}-${part}`),
-  });
-  const allowAllPorts = (
-    part: string,
-    description: string,
-    from: Pick<aws.SecurityGroupIngressRuleArgs, "referencedSecurityGroupId" | "cidrIpv4">,
-  ) =>
-    new aws.SecurityGroupIngressRule(
-      `${name}-ingress-${part}`,
-      { ...rule(part, description), ...from, ipProtocol: "-1" },
-      childOptions,
-    );
   const allowPort = (part: string, one: { port: number; description: string; cidr: string }) =>
     new aws.SecurityGroupIngressRule(
       `${name}-ingress-${part}`,
@@ -171,11 +151,6 @@ function securityGroup(
       },
       childOptions,
     );
-  const out = new aws.SecurityGroupEgressRule(
-    `${name}-egress`,
-    { ...rule("egress", "Everywhere"), cidrIpv4: "0.0.0.0/0", ipProtocol: "-1" },
-    childOptions,
-  );
   const open: readonly [port: number, description: string, cidrs: readonly string[]][] = [
     [ingress.healthCheck.port ?? ingress.nodePort, "Health checks", network.cidrs],
     [ingress.nodePort, "Ingress by node port", [...network.cidrs, ...args.admitsCidrs]],
@@ -186,15 +161,7 @@ function securityGroup(
       cidrs.map((cidr) => [`${port}-${slug(cidr)}`, { port, description, cidr }] as const),
     ),
   );
-  return [
-    group,
-    allowAllPorts("workers", "Among workers", { referencedSecurityGroupId: group.id }),
-    ...(args.trustedCidrs ?? []).map((cidrIpv4) =>
-      allowAllPorts(`all-${slug(cidrIpv4)}`, "Every port", { cidrIpv4 }),
-    ),
-    ...[...uniqueRules].map(([part, one]) => allowPort(part, one)),
-    out,
-  ];
+  return [group, ...inbound, ...[...uniqueRules].map(([part, one]) => allowPort(part, one)), out];
 }
 
 function ingressBalancer(name: string, args: SharedWorkersArgs, childOptions: pulumi.CustomResourceOptions) {

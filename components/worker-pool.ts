@@ -119,6 +119,34 @@ const rootVolume = ({ device, gib }: NonNullable<WorkerPoolArgs["disk"]>) => ({
   ebs: { volumeSize: gib, volumeType: "gp3", deleteOnTermination: "true" },
 });
 
+export type GroupBasics = Pick<
+  WorkerPoolArgs,
+  "size" | "minSize" | "targetGroupArns" | "deregistrationDelaySeconds" | "keepsGroupTags" | "protect"
+>;
+
+/** The inputs that every group of workers has, whether it is configured or copied. */
+export const groupBasics = (args: GroupBasics) => ({
+  minSize: args.minSize ?? args.size.min,
+  desiredCapacity: args.size.desired,
+  maxSize: args.size.max,
+  targetGroupArns: [...args.targetGroupArns],
+  // With load balancer health checks, AWS would keep replacing every node that has no ingress pod.
+  healthCheckType: "EC2",
+  // The engine creates all groups without waiting. Callers check in the cluster that the nodes are Ready.
+  waitForCapacityTimeout: "0",
+});
+
+export const groupOptions = (
+  args: GroupBasics,
+  childOptions: pulumi.CustomResourceOptions,
+): pulumi.CustomResourceOptions =>
+  pulumi.mergeOptions(childOptions, {
+    protect: args.protect,
+    deleteBeforeReplace: false,
+    ignoreChanges: ["desiredCapacity", ...(args.keepsGroupTags === true ? ["tags"] : [])],
+    customTimeouts: groupTimeouts(args.deregistrationDelaySeconds),
+  });
+
 function autoScalingGroup(
   child: string,
   args: WorkerPoolArgs,
@@ -130,29 +158,17 @@ function autoScalingGroup(
     `${child}-group`,
     {
       name: group.name,
-      minSize: args.minSize ?? args.size.min,
-      desiredCapacity: args.size.desired,
-      maxSize: args.size.max,
+      ...groupBasics(args),
       vpcZoneIdentifiers: [group.subnetId],
       ...launchSettings(args, group, template),
-      targetGroupArns: [...args.targetGroupArns],
-      // With load balancer health checks, AWS would keep replacing every node that has no ingress pod.
-      healthCheckType: "EC2",
       suspendedProcesses: [...args.suspendedProcesses],
-      // The engine creates all groups without waiting. Callers check in the cluster that the nodes are Ready.
-      waitForCapacityTimeout: "0",
       tags: Object.entries(poolTags(args, group)).map(([key, value]) => ({
         key,
         value,
         propagateAtLaunch: true,
       })),
     },
-    pulumi.mergeOptions(childOptions, {
-      protect: args.protect,
-      deleteBeforeReplace: false,
-      ignoreChanges: ["desiredCapacity", ...(args.keepsGroupTags === true ? ["tags"] : [])],
-      customTimeouts: groupTimeouts(args.deregistrationDelaySeconds),
-    }),
+    groupOptions(args, childOptions),
   );
 }
 

@@ -60,6 +60,8 @@ const REPEATABLE: readonly (readonly [type: string, why: string])[] = [
   ["aws:ebs/volume:", ADOPTED],
   ["aws:ec2/vpcPeeringConnectionAccepter:", IDEMPOTENT],
   ["aws:ec2/peeringConnectionOptions:", IDEMPOTENT],
+  ["aws:autoscaling/lifecycleHook:", IDEMPOTENT],
+  ["aws:lb/listenerCertificate:", IDEMPOTENT],
   ["aws:iam/rolePolicy:", IDEMPOTENT],
   ["aws:iam/rolePolicyAttachment:", IDEMPOTENT],
 ];

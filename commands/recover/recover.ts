@@ -5,6 +5,7 @@
  */
 import { importFile } from "../../analysis/recovery/import-file.ts";
 import { recreatedUrns, withRecreated } from "../../analysis/recovery/recreated.ts";
+import { withSecrets } from "../../analysis/recovery/secrets.ts";
 import { readState, type PendingCreate, type StackState } from "../../analysis/recovery/state.ts";
 import {
   judge,
@@ -73,7 +74,9 @@ export async function recover(options: RecoverOptions): Promise<Outcome> {
     await engine.importResources(await options.keep("import.json", JSON.stringify(file, null, 2)));
   const imported = await engine.exported();
   assertImported(readState(imported), judged);
-  await engine.replace(await options.keep("after.json", withRecreated(imported, judged)));
+  await engine.replace(
+    await options.keep("after.json", withSecrets(withRecreated(imported, judged), judged)),
+  );
   const recreated = recreatedUrns(judged);
   if (recreated.length > 0) await engine.refresh(recreated);
   say("No create is pending any more: run `pulumi up`.");

@@ -125,7 +125,14 @@ const route: Finder = async (session, inputs) => {
   const routes = (await readTable(session, tableId))?.Routes ?? [];
   return routes
     .filter(({ DestinationCidrBlock }) => DestinationCidrBlock === cidr)
-    .map(() => byKey(`${tableId}_${cidr}`));
+    .map(({ VpcPeeringConnectionId }) => ({
+      ...byKey(`${tableId}_${cidr}`),
+      // The table may belong to another tool, whose routes must not be imported.
+      ...(inputs.has("vpcPeeringConnectionId") &&
+        inputs.text("vpcPeeringConnectionId") !== VpcPeeringConnectionId && {
+          differs: "has another target",
+        }),
+    }));
 };
 
 const routeTableAssociation: Finder = async (session, inputs) => {
