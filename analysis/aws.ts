@@ -108,6 +108,8 @@ export interface TargetGroupFacts {
   readonly name: string;
   readonly vpcId: string;
   readonly port: number;
+  /** `ip`, `alb` or `lambda`; absent for `instance`. A live read has their targets only for `ip`, in copy mode. */
+  readonly targetType?: string;
   readonly deregistrationDelaySeconds: number;
   readonly healthCheckIntervalSeconds: number;
   readonly unhealthyThreshold: number;
@@ -115,7 +117,7 @@ export interface TargetGroupFacts {
 }
 
 export interface TargetFacts {
-  /** An instance's id. */
+  /** An instance's id, or an IP address. */
   readonly id: string;
   readonly port: number;
   /** `initial`, `healthy`, `unhealthy`, `unhealthy.draining` (still registered), `draining`, `unused`, `unavailable`. */
@@ -130,6 +132,8 @@ export interface LoadBalancerFacts {
   /** `network`, `application`, `gateway` or `classic`. Absent if unknown. A Classic Load Balancer's `arn` is its name. */
   readonly kind?: string;
   readonly internal?: boolean;
+  /** It also has IPv6 addresses. */
+  readonly ipv6?: boolean;
   /** The hosted zone that an alias record names along with `dnsName`. */
   readonly aliasZoneId?: string;
   /** The instances of a Classic Load Balancer, which has no target groups. */
@@ -138,7 +142,7 @@ export interface LoadBalancerFacts {
   /** `active`, `provisioning`, … */
   readonly state: string;
   readonly targetGroupArns: readonly string[];
-  /** Open connections: the maximum of CloudWatch's ActiveFlowCount over the last minutes. Null if there is no data. */
+  /** The peak of open connections in the last minutes, from CloudWatch; an estimate if `classic`. Null if there is no data. */
   readonly activeFlows: number | null;
 }
 
@@ -234,6 +238,8 @@ export interface DnsAnswer {
   readonly name: string;
   /** `host:port`. */
   readonly resolver: string;
+  /** It is one of this machine's resolvers, asked for a zone that lists none. */
+  readonly system?: boolean;
   /** The names and addresses of the whole answer, in order; empty when it has none. */
   readonly chain: readonly {
     readonly name: string;

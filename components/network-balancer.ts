@@ -29,7 +29,7 @@ export interface NetworkBalancerArgs {
   readonly securityGroupIds?: readonly pulumi.Input<string>[] | undefined;
   readonly listenerPort: number;
   /** The port on the target instances. */
-  readonly targetPort: number;
+  readonly targetPort: pulumi.Input<number>;
   readonly healthCheck: BalancerHealthCheck;
   /** How long an established connection to a deregistered target may stay open. */
   readonly deregistrationDelaySeconds: number;
@@ -50,7 +50,20 @@ export interface NetworkBalancerArgs {
   readonly crossZone?: boolean | undefined;
   /** The listener drops connections that are idle for this long. AWS's default is 350 (Elastic Load Balancing API, ListenerAttribute). */
   readonly idleTimeoutSeconds?: number | undefined;
+  /** Terminates TLS at the listener, whose idle timeout is then fixed. */
+  readonly tls?: BalancerTls | undefined;
 }
+
+export interface BalancerTls {
+  /** ARNs. The first one is the default, and the others are chosen by SNI. */
+  readonly certificates: readonly string[];
+  readonly policy?: string | undefined;
+  readonly alpn?: string | undefined;
+  /** Also uses TLS towards the targets. */
+  readonly reencrypt: boolean;
+}
+
+type BalancerKey = "subnets" | "internal" | "securityGroupIds" | "crossZone";
 
 export interface NetworkBalancer {
   readonly loadBalancer: aws.LoadBalancer;
@@ -64,8 +77,19 @@ export function networkBalancer(
   args: NetworkBalancerArgs,
   options: pulumi.CustomResourceOptions,
 ): NetworkBalancer {
+  const loadBalancer = declareBalancer(name, args, options);
+  const { targetGroup, all } = declareListener(name, loadBalancer, args, options);
+  return { loadBalancer, targetGroup, all: [loadBalancer, ...all] };
+}
+
+/** Declares a Network Load Balancer without listeners. */
+export function declareBalancer(
+  name: string,
+  args: Pick<NetworkBalancerArgs, BalancerKey | "clusterTag" | "loadBalancer">,
+  options: pulumi.CustomResourceOptions,
+): aws.LoadBalancer {
   const { clusterTag } = args;
-  const loadBalancer = new aws.LoadBalancer(
+  return new aws.LoadBalancer(
     `${name}-load-balancer`,
     {
       name: args.loadBalancer,
@@ -78,13 +102,23 @@ export function networkBalancer(
     },
     options,
   );
+}
+
+/** Declares one listener with its instance target group. */
+export function declareListener(
+  name: string,
+  loadBalancer: aws.LoadBalancer,
+  args: Omit<NetworkBalancerArgs, BalancerKey>,
+  options: pulumi.CustomResourceOptions,
+): Omit<NetworkBalancer, "loadBalancer"> {
+  const { clusterTag, tls } = args;
   const targetGroup = new aws.TargetGroup(
     `${name}-target-group`,
     {
       name: args.targetGroup,
       vpcId: args.vpcId,
       targetType: "instance",
-      protocol: "TCP",
+      protocol: tls?.reencrypt === true ? "TLS" : "TCP",
       port: args.targetPort,
       deregistrationDelay: args.deregistrationDelaySeconds,
       ...(args.closesConnections === undefined ? {} : { connectionTermination: args.closesConnections }),
@@ -99,15 +133,42 @@ export function networkBalancer(
     `${name}-listener`,
     {
       loadBalancerArn: loadBalancer.arn,
-      protocol: "TCP",
       port: args.listenerPort,
-      ...(args.idleTimeoutSeconds === undefined ? {} : { tcpIdleTimeoutSeconds: args.idleTimeoutSeconds }),
+      ...listenerProtocol(args),
       defaultActions: [{ type: "forward", targetGroupArn: targetGroup.arn }],
       tags: tagsOf(clusterTag, `${args.loadBalancer}-${args.listenerPort}`),
     },
     options,
   );
-  return { loadBalancer, targetGroup, all: [loadBalancer, targetGroup, listener] };
+  // Each is named after its ARN's last part, so that reordering the list changes nothing.
+  const certificates = [...new Set(tls?.certificates)]
+    .slice(1)
+    .map(
+      (certificateArn) =>
+        new aws.ListenerCertificate(
+          `${name}-certificate-${certificateArn.replace(/^.*[/:]/, "")}`,
+          { listenerArn: listener.arn, certificateArn },
+          options,
+        ),
+    );
+  return { targetGroup, all: [targetGroup, listener, ...certificates] };
+}
+
+function listenerProtocol({
+  tls,
+  idleTimeoutSeconds,
+}: Pick<NetworkBalancerArgs, "tls" | "idleTimeoutSeconds">) {
+  if (tls === undefined)
+    return {
+      protocol: "TCP",
+      ...(idleTimeoutSeconds === undefined ? {} : { tcpIdleTimeoutSeconds: idleTimeoutSeconds }),
+    };
+  return {
+    protocol: "TLS",
+    certificateArn: tls.certificates[0] ?? "",
+    ...(tls.policy === undefined ? {} : { sslPolicy: tls.policy }),
+    ...(tls.alpn === undefined ? {} : { alpnPolicy: tls.alpn }),
+  };
 }
 
 /** AWS's default health check timeouts (Elastic Load Balancing API, CreateTargetGroup, HealthCheckTimeoutSeconds). */

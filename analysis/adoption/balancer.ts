@@ -1,7 +1,7 @@
 /** Compares the old load balancer with the config, from which the new one is created. */
 import { defineRule, type Finding, type Severity } from "../finding.ts";
 
-const BALANCER_DIFFERS = defineRule({
+export const BALANCER_DIFFERS = defineRule({
   code: "BALANCER-DIFFERS",
   severity: "refuse",
   rule: "the new load balancer is created from the config alone, so the config must state the settings that clients rely on",
@@ -45,7 +45,7 @@ export interface BalancerConfig {
 }
 
 /** Source: Elastic Load Balancing API, ListenerAttribute. */
-const DEFAULT_IDLE_SECONDS = 350;
+export const DEFAULT_IDLE_SECONDS = 350;
 
 /** @param path  the path of `config` in the stack's config */
 export function newBalancerFindings(old: ExistingBalancer, config: BalancerConfig, path: string): Finding[] {

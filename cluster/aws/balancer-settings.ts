@@ -5,6 +5,8 @@ import type { AwsAccess } from "./access.ts";
 import { orNone } from "./error.ts";
 import { inSession, type AwsSession } from "./session.ts";
 
+export const NO_BALANCER = "LoadBalancerNotFoundException";
+
 /**
  * @returns null if no load balancer has this name
  * @throws AwsError
@@ -16,17 +18,14 @@ export async function readBalancer(
 ): Promise<ExistingBalancer | null> {
   return await inSession(access, new AbortController().signal, async (session) => {
     const found = await orNone(
-      ["LoadBalancerNotFoundException"],
+      [NO_BALANCER],
       session.call("elasticloadbalancing:DescribeLoadBalancers", (options) =>
         session.elb.send(new elb.DescribeLoadBalancersCommand({ Names: [name] }), options),
       ),
     );
     const arn = found?.LoadBalancers?.[0]?.LoadBalancerArn;
     if (arn === undefined) return null;
-    const pages = await session.pages("elasticloadbalancing:DescribeListeners", (options) =>
-      elb.paginateDescribeListeners({ client: session.elb }, { LoadBalancerArn: arn }, options),
-    );
-    const listeners = pages.flatMap(({ Listeners = [] }) => Listeners);
+    const listeners = await readListeners(session, arn);
     const listener = listeners.find(({ Port }) => Port === port);
     return {
       arn,
@@ -38,12 +37,27 @@ export async function readBalancer(
   });
 }
 
-async function readAttributes(
+export async function readListeners(session: AwsSession, LoadBalancerArn: string): Promise<elb.Listener[]> {
+  const pages = await session.pages("elasticloadbalancing:DescribeListeners", (options) =>
+    elb.paginateDescribeListeners({ client: session.elb }, { LoadBalancerArn }, options),
+  );
+  return pages.flatMap(({ Listeners = [] }) => Listeners);
+}
+
+/** Undefined unless the listener forwards to exactly one target group. */
+export function targetGroupOf({ DefaultActions: [action] = [] }: elb.Listener): string | undefined {
+  const groups = action?.ForwardConfig?.TargetGroups ?? [];
+  return groups.length > 1 ? undefined : (action?.TargetGroupArn ?? groups[0]?.TargetGroupArn);
+}
+
+/** Merges the attributes of a load balancer, one of its listeners and that listener's target group. */
+export async function readAttributes(
   session: AwsSession,
   LoadBalancerArn: string,
-  { ListenerArn, Protocol, DefaultActions }: elb.Listener = {},
+  listener: elb.Listener = {},
 ): Promise<Record<string, string>> {
-  const TargetGroupArn = DefaultActions?.[0]?.TargetGroupArn;
+  const { ListenerArn, Protocol } = listener;
+  const TargetGroupArn = targetGroupOf(listener);
   const answers = await Promise.all([
     session.call("elasticloadbalancing:DescribeLoadBalancerAttributes", (options) =>
       session.elb.send(new elb.DescribeLoadBalancerAttributesCommand({ LoadBalancerArn }), options),

@@ -1,5 +1,4 @@
 /** Reads load balancers, target groups, target health and open connections from Elastic Load Balancing and CloudWatch. */
-import { paginateGetMetricData, type MetricDataQuery } from "@aws-sdk/client-cloudwatch";
 import {
   DescribeTargetGroupAttributesCommand,
   DescribeTargetHealthCommand,
@@ -12,18 +11,10 @@ import type { LoadBalancerFacts, TargetFacts, TargetGroupFacts } from "../../ana
 import { mapConcurrently } from "../concurrency.ts";
 import { orNone } from "./error.ts";
 import { deregistrationDelay, loadBalancerFacts, targetFacts, targetGroupFacts } from "./facts.ts";
-import type { AwsSession } from "./session.ts";
+import { readPeaks } from "./metrics.ts";
+import { ELB_CALLS_AT_ONCE, type AwsSession } from "./session.ts";
 
 export const NO_TARGET_GROUP = "TargetGroupNotFoundException";
-
-/**
- * How many target groups are read at once. All `Describe` calls of an account share a bucket of 40 requests in a region
- * (ELB user guide, "Request throttling for the Elastic Load Balancing API").
- */
-const CALLS_AT_ONCE = 5;
-const FLOW_MINUTES = 3;
-/** The API's limit (CloudWatch API reference, GetMetricData). */
-const QUERIES_PER_CALL = 500;
 
 /** Elastic Load Balancing has no filters, so this lists all target groups and drops those of other VPCs. */
 export async function readTargetGroups(
@@ -32,16 +23,19 @@ export async function readTargetGroups(
 ): Promise<TargetGroupFacts[]> {
   const groups = (await listTargetGroups(session)).filter(({ VpcId = "" }) => vpcIds.includes(VpcId));
   // A controller may delete a group between the list and the read.
-  const read = await mapConcurrently(groups, CALLS_AT_ONCE, (group) =>
+  const read = await mapConcurrently(groups, ELB_CALLS_AT_ONCE, (group) =>
     orNone([NO_TARGET_GROUP], readTargetGroup(session, group)),
   );
   return read.filter((group) => group !== null);
 }
 
 async function readTargetGroup(session: AwsSession, group: TargetGroup): Promise<TargetGroupFacts> {
-  const { TargetGroupArn: arn = "", TargetType = "instance" } = group;
-  // Only instances are targets here. A cluster can have hundreds of groups of pod addresses, and each would cost two calls.
-  if (TargetType !== "instance") return targetGroupFacts(group, 0, []);
+  const { TargetGroupArn: arn = "", TargetType = "instance", LoadBalancerArns = [] } = group;
+  if (TargetType !== "instance") {
+    // A cluster can have hundreds of groups of pod addresses. Each costs a call, and only copy mode needs them.
+    const needed = TargetType === "ip" && session.access.classic === true && LoadBalancerArns.length > 0;
+    return targetGroupFacts(group, 0, needed ? await readTargets(session, arn) : []);
+  }
   const [delay, targets] = await Promise.all([readDelay(session, arn), readTargets(session, arn)]);
   return targetGroupFacts(group, delay, targets);
 }
@@ -59,22 +53,31 @@ export async function readLoadBalancers(
   session: AwsSession,
   vpcIds: readonly string[],
 ): Promise<LoadBalancerFacts[]> {
-  const [pages, groups] = await Promise.all([
-    session.pages("elasticloadbalancing:DescribeLoadBalancers", (options) =>
-      paginateDescribeLoadBalancers({ client: session.elb }, {}, options),
-    ),
+  const [balancers, groups, classic] = await Promise.all([
+    listBalancers(session, vpcIds),
     listTargetGroups(session),
+    session.access.classic === true
+      ? import("./classic.ts").then(({ readClassicBalancers }) => readClassicBalancers(session, vpcIds))
+      : [],
   ]);
-  const balancers = pages
-    .flatMap(({ LoadBalancers = [] }) => LoadBalancers)
-    .filter(({ VpcId = "" }) => vpcIds.includes(VpcId));
-  const flows = await readFlows(session, balancers);
-  return balancers.map((balancer) =>
-    loadBalancerFacts(balancer, groups, flows.get(balancer.LoadBalancerArn ?? "") ?? null),
-  );
+  const measured = balancers.filter(({ Type }) => Type === "network");
+  const flows = await readPeaks(session, measured.map(flowMetric));
+  return [
+    ...balancers.map((one) => loadBalancerFacts(one, groups, flows[measured.indexOf(one)] ?? null)),
+    ...classic,
+  ];
 }
 
-async function listTargetGroups(session: AwsSession): Promise<TargetGroup[]> {
+export async function listBalancers(session: AwsSession, vpcIds: readonly string[]): Promise<LoadBalancer[]> {
+  const pages = await session.pages("elasticloadbalancing:DescribeLoadBalancers", (options) =>
+    paginateDescribeLoadBalancers({ client: session.elb }, {}, options),
+  );
+  return pages
+    .flatMap(({ LoadBalancers = [] }) => LoadBalancers)
+    .filter(({ VpcId = "" }) => vpcIds.includes(VpcId));
+}
+
+export async function listTargetGroups(session: AwsSession): Promise<TargetGroup[]> {
   const pages = await session.pages("elasticloadbalancing:DescribeTargetGroups", (options) =>
     paginateDescribeTargetGroups({ client: session.elb }, {}, options),
   );
@@ -90,53 +93,16 @@ async function readDelay(session: AwsSession, arn: string): Promise<number> {
 }
 
 /**
- * Returns the recent peak of ActiveFlowCount by ARN, omitting load balancers without data. Only network load balancers have
- * this metric. They always report it once a minute, with the end of the ARN as the dimension LoadBalancer (NLB guide,
- * "CloudWatch metrics").
+ * Only network load balancers have this metric. They always report it once a minute, with the end of the ARN as the dimension
+ * LoadBalancer (NLB guide, "CloudWatch metrics").
  */
-async function readFlows(
-  session: AwsSession,
-  balancers: readonly LoadBalancer[],
-): Promise<ReadonlyMap<string, number>> {
-  const arns = balancers.flatMap(({ Type, LoadBalancerArn }) =>
-    Type === "network" && LoadBalancerArn !== undefined ? [LoadBalancerArn] : [],
-  );
-  const flows = new Map<string, number>();
-  const now = Date.now();
-  for (let first = 0; first < arns.length; first += QUERIES_PER_CALL) {
-    const batch = arns.slice(first, first + QUERIES_PER_CALL);
-    const pages = await session.pages("cloudwatch:GetMetricData", (options) =>
-      paginateGetMetricData(
-        { client: session.cloudWatch },
-        {
-          StartTime: new Date(now - FLOW_MINUTES * 60_000),
-          EndTime: new Date(now),
-          MetricDataQueries: batch.map(flowQuery),
-        },
-        options,
-      ),
-    );
-    for (const { Id = "", Values = [] } of pages.flatMap(({ MetricDataResults = [] }) => MetricDataResults)) {
-      const arn = batch[Number(Id.slice(FLOW_ID.length))];
-      if (arn !== undefined && Values.length > 0) flows.set(arn, Math.max(flows.get(arn) ?? 0, ...Values));
-    }
-  }
-  return flows;
-}
-
-const FLOW_ID = "flows";
-
-const flowQuery = (arn: string, index: number): MetricDataQuery => ({
-  Id: `${FLOW_ID}${index}`,
-  MetricStat: {
-    Metric: {
-      Namespace: "AWS/NetworkELB",
-      MetricName: "ActiveFlowCount",
-      Dimensions: [
-        { Name: "LoadBalancer", Value: arn.slice(arn.indexOf("loadbalancer/") + "loadbalancer/".length) },
-      ],
-    },
-    Period: 60,
-    Stat: "Maximum",
+const flowMetric = ({ LoadBalancerArn: arn = "" }: LoadBalancer) => ({
+  Metric: {
+    Namespace: "AWS/NetworkELB",
+    MetricName: "ActiveFlowCount",
+    Dimensions: [
+      { Name: "LoadBalancer", Value: arn.slice(arn.indexOf("loadbalancer/") + "loadbalancer/".length) },
+    ],
   },
+  Stat: "Maximum",
 });

@@ -13,6 +13,7 @@ import type {
   Vpc,
   VpcPeeringConnection,
 } from "@aws-sdk/client-ec2";
+import type { InstanceState, LoadBalancerDescription } from "@aws-sdk/client-elastic-load-balancing";
 import type {
   LoadBalancer,
   TargetGroup,
@@ -207,8 +208,12 @@ export const groupFacts = (group: AutoScalingGroup): GroupFacts => ({
   ...(isWarm(group) ? { warmPool: true } : {}),
   suspended: (group.SuspendedProcesses ?? []).flatMap(({ ProcessName }) => ProcessName ?? []),
   targetGroupArns: group.TargetGroupARNs ?? [],
+  ...classicBalancersOf(group),
   tags: tagsOf(group.Tags),
 });
+
+const classicBalancersOf = ({ LoadBalancerNames: names = [] }: AutoScalingGroup) =>
+  names.length === 0 ? {} : { classicBalancers: names };
 
 const isWarm = ({ WarmPoolConfiguration: pool, WarmPoolSize: size = 0 }: AutoScalingGroup): boolean =>
   size > 0 || (pool !== undefined && pool.Status !== "PendingDelete");
@@ -229,6 +234,9 @@ export const targetGroupFacts = (
   name: group.TargetGroupName ?? "",
   vpcId: group.VpcId ?? "",
   port: group.Port ?? 0,
+  ...(group.TargetType === undefined || group.TargetType === "instance"
+    ? {}
+    : { targetType: group.TargetType }),
   deregistrationDelaySeconds,
   healthCheckIntervalSeconds: group.HealthCheckIntervalSeconds ?? 0,
   unhealthyThreshold: group.UnhealthyThresholdCount ?? 0,
@@ -252,6 +260,9 @@ export function loadBalancerFacts(
     arn,
     name: balancer.LoadBalancerName ?? "",
     dnsName: (balancer.DNSName ?? "").toLowerCase(),
+    ...(balancer.Type === undefined ? {} : { kind: balancer.Type }),
+    ...addressFacts(balancer.Scheme, balancer.CanonicalHostedZoneId),
+    ...(balancer.IpAddressType?.startsWith("dualstack") === true ? { ipv6: true } : {}),
     vpcId: balancer.VpcId ?? "",
     state: balancer.State?.Code ?? "",
     targetGroupArns: groups
@@ -261,14 +272,51 @@ export function loadBalancerFacts(
   };
 }
 
+const addressFacts = (scheme: string | undefined, aliasZoneId: string | undefined) => ({
+  ...(scheme === undefined ? {} : { internal: scheme === "internal" }),
+  ...(aliasZoneId === undefined ? {} : { aliasZoneId }),
+});
+
+const CLASSIC_STATES: Readonly<Record<string, string>> = { InService: "healthy", OutOfService: "unhealthy" };
+
+/** Without `health`, the instances are `unavailable`. Their port is that of the first listener. */
+export function classicFacts(
+  balancer: LoadBalancerDescription,
+  health?: readonly InstanceState[],
+): LoadBalancerFacts {
+  const { LoadBalancerName: name = "", DNSName = "", VPCId = "", ListenerDescriptions } = balancer;
+  const instances: readonly InstanceState[] = health ?? balancer.Instances ?? [];
+  return {
+    arn: name,
+    name,
+    dnsName: DNSName.toLowerCase(),
+    kind: "classic",
+    ...addressFacts(balancer.Scheme, balancer.CanonicalHostedZoneNameID),
+    targets: instances.map(({ InstanceId = "", State = "", Description = "N/A" }) => ({
+      id: InstanceId,
+      port: ListenerDescriptions?.[0]?.Listener?.InstancePort ?? 0,
+      // Only the description shows that an instance is draining (Classic Load Balancer API, InstanceState).
+      state: Description.includes("deregistration") ? "draining" : (CLASSIC_STATES[State] ?? "unavailable"),
+      reason: Description === "N/A" ? null : Description,
+    })),
+    vpcId: VPCId,
+    state: "active",
+    targetGroupArns: [],
+    activeFlows: null,
+  };
+}
+
 export function recordFacts(zoneId: string, record: ResourceRecordSet): RecordFacts {
-  const alias = record.AliasTarget?.DNSName;
+  const { DNSName: alias, HostedZoneId = "", EvaluateTargetHealth = false } = record.AliasTarget ?? {};
   return {
     zoneId,
     name: plainName(record.Name ?? ""),
     type: record.Type ?? "",
     ttlSeconds: record.TTL ?? null,
     ...(record.SetIdentifier === undefined ? {} : { setIdentifier: record.SetIdentifier }),
+    ...(alias === undefined
+      ? {}
+      : { alias: { zoneId: HostedZoneId, evaluatesHealth: EvaluateTargetHealth } }),
     values:
       alias === undefined
         ? (record.ResourceRecords ?? []).map(({ Value = "" }) => plainValue(record.Type, Value))

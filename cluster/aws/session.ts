@@ -12,6 +12,12 @@ const ATTEMPTS = 6;
 const CONNECT_MS = 5_000;
 const ANSWER_MS = 20_000;
 
+/**
+ * How many load balancers or target groups are read at once. All `Describe` calls of an account share a bucket of 40 requests
+ * in a region (ELB user guide, "Request throttling for the Elastic Load Balancing API").
+ */
+export const ELB_CALLS_AT_ONCE = 5;
+
 export interface CallOptions {
   readonly abortSignal: AbortSignal;
 }

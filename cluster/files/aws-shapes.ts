@@ -95,11 +95,13 @@ export const AWS_SHAPES = {
     WarmPoolSize: Count,
     SuspendedProcesses: z.array(z.object({ ProcessName: Text.optional() })).optional(),
     TargetGroupARNs: Texts,
+    LoadBalancerNames: Texts,
     Tags,
   }),
   TargetGroups: z.object({
     TargetGroupArn: Text,
     TargetGroupName: Text,
+    TargetType: Text.optional(),
     VpcId: Text.optional(),
     Port: Count,
     HealthCheckIntervalSeconds: Count,
@@ -112,6 +114,20 @@ export const AWS_SHAPES = {
     DNSName: Text.optional(),
     VpcId: Text.optional(),
     State: z.object({ Code: Text }).optional(),
+    Type: Text.optional(),
+    Scheme: Text.optional(),
+    IpAddressType: Text.optional(),
+    CanonicalHostedZoneId: Text.optional(),
+  }),
+  /** Classic Load Balancers. */
+  LoadBalancerDescriptions: z.object({
+    LoadBalancerName: Text,
+    DNSName: Text.optional(),
+    VPCId: Text.optional(),
+    Scheme: Text.optional(),
+    CanonicalHostedZoneNameID: Text.optional(),
+    Instances: z.array(z.object({ InstanceId: Text })).optional(),
+    ListenerDescriptions: z.array(z.object({ Listener: z.object({ InstancePort: Count }) })).optional(),
   }),
   SecurityGroups: z.object({
     GroupId: Text,
@@ -149,7 +165,9 @@ export const AWS_SHAPES = {
     TTL: Count,
     SetIdentifier: Text.optional(),
     ResourceRecords: z.array(z.object({ Value: Text })).optional(),
-    AliasTarget: z.object({ DNSName: Text }).optional(),
+    AliasTarget: z
+      .object({ DNSName: Text, HostedZoneId: Text.optional(), EvaluateTargetHealth: z.boolean().optional() })
+      .optional(),
   }),
   HostedZones: z.object({ Id: Text, Name: Text }),
   TargetHealthDescriptions: z.object({

@@ -2,6 +2,7 @@
 import type { AwsFacts, InterfaceFacts, RecordFacts, TargetGroupFacts } from "../../analysis/aws.ts";
 import { isObject, type JsonObject } from "../../analysis/support/json.ts";
 import {
+  classicFacts,
   deregistrationDelay,
   groupFacts,
   instanceFacts,
@@ -51,6 +52,7 @@ const IDS: Partial<Record<AwsKey, string>> = {
   AutoScalingGroups: "AutoScalingGroupARN",
   TargetGroups: "TargetGroupArn",
   LoadBalancers: "LoadBalancerArn",
+  LoadBalancerDescriptions: "DNSName",
   SecurityGroups: "GroupId",
   Volumes: "VolumeId",
   NetworkInterfaces: "NetworkInterfaceId",
@@ -119,9 +121,12 @@ export class AwsFiles {
         .filter(({ state }) => state !== "terminated"),
       groups: this.#map("AutoScalingGroups", groupFacts),
       targetGroups: targetGroups ?? [],
-      loadBalancers: this.#map("LoadBalancers", (one) =>
-        loadBalancerFacts(one, this.#all("TargetGroups") as never, null),
-      ),
+      loadBalancers: [
+        ...this.#map("LoadBalancers", (one) =>
+          loadBalancerFacts(one, this.#all("TargetGroups") as never, null),
+        ),
+        ...this.#map("LoadBalancerDescriptions", classicFacts),
+      ],
       securityGroups: this.#map("SecurityGroups", securityGroupFacts),
       records: records ?? [],
       volumes: this.#map("Volumes", volumeFacts),

@@ -6,7 +6,7 @@
  */
 import type { V1Node, V1Pod, V1Service } from "@kubernetes/client-node";
 import { z } from "zod";
-import type { TargetFacts } from "../../analysis/aws.ts";
+import type { TargetFacts, TargetGroupFacts } from "../../analysis/aws.ts";
 import { SERVICE_ABSENT, isServing, servicePods } from "../../analysis/conditions/services.ts";
 import { TARGETS_LEFT, TARGETS_UNHEALTHY } from "../../analysis/conditions/vpc/traffic.ts";
 import { defineRule, type Finding } from "../../analysis/finding.ts";
@@ -38,6 +38,8 @@ const Spec = z.strictObject({
   aws: AwsAccess,
   /** The target group's name. */
   targetGroup: z.string(),
+  /** The target groups of the Service's other ports. */
+  moreTargetGroups: z.array(z.string()).optional(),
   namespace: z.string(),
   service: z.string(),
   /** Covers the deregistration delay and the wait for a healthy target. */
@@ -74,14 +76,32 @@ interface Classified {
   readonly draining: readonly TargetFacts[];
 }
 
-export async function narrow(
+/** Works on all target groups at once, so that their deregistration delays overlap. */
+const onEachGroup =
+  (work: typeof narrowGroup) =>
+  async (context: Context, spec: TargetsSpec, aws: AwsSide, pollMs = POLL_MS): Promise<Outcome> => {
+    const facts = await withRetries(context, () => aws.facts(), pollMs);
+    const runs = [spec.targetGroup, ...(spec.moreTargetGroups ?? [])]
+      .map((name) => targetGroupNamed(facts, name))
+      .map((group) => work(context, { ...spec, targetGroup: group.name }, aws, group, pollMs));
+    // No group may still be changing when another one's failure is reported.
+    await Promise.allSettled(runs);
+    const outcomes = await Promise.all(runs);
+    const [first, ...more] = outcomes.map(({ seen }) => seen);
+    const summary = outcomes.map((one) => one.summary).join(". ");
+    return { summary, seen: { ...first, ...(more.length === 0 ? {} : { more }) } };
+  };
+
+export const narrow = onEachGroup(narrowGroup);
+export const widen = onEachGroup(widenGroup);
+
+async function narrowGroup(
   context: Context,
   spec: TargetsSpec,
   aws: AwsSide,
-  pollMs = POLL_MS,
+  group: TargetGroupFacts,
+  pollMs: number,
 ): Promise<Outcome> {
-  const facts = await withRetries(context, () => aws.facts(), pollMs);
-  const group = targetGroupNamed(facts, spec.targetGroup);
   const deadline = context.now().getTime() + spec.timeoutSeconds * 1_000;
   const deregistered = new Map<string, string>();
   let reported = "";
@@ -133,14 +153,13 @@ export async function narrow(
 }
 
 /** Registers the missing instances. Health checks then decide which ones get traffic. */
-export async function widen(
+async function widenGroup(
   context: Context,
   spec: TargetsSpec,
   aws: AwsSide,
-  pollMs = POLL_MS,
+  { arn }: TargetGroupFacts,
+  pollMs: number,
 ): Promise<Outcome> {
-  const facts = await withRetries(context, () => aws.facts(), pollMs);
-  const { arn } = targetGroupNamed(facts, spec.targetGroup);
   const deadline = context.now().getTime() + spec.timeoutSeconds * 1_000;
   const registered = new Set<string>();
   for (;;) {

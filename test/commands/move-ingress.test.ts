@@ -66,6 +66,63 @@ function serving(fake: FakeCluster): Sides {
   return { old: on("old"), new: on("new") };
 }
 
+describe.concurrent("a DaemonSet's pods", () => {
+  function daemon(
+    { fake }: World,
+    node: string,
+    ready = true,
+    tolerations: { operator: string }[] = [],
+  ): void {
+    fake.put("/apis/apps/v1/daemonsets", {
+      metadata: { namespace: "shop", name: "ingress", uid: "uid-ds" },
+      spec: { template: { metadata: { labels: { app: "ingress" } } } },
+      status: {},
+    });
+    const pod = fake.pod(`ingress-${node}`, node, { app: "ingress", ready });
+    const owner = {
+      apiVersion: "apps/v1",
+      kind: "DaemonSet",
+      name: "ingress",
+      uid: "uid-ds",
+      controller: true,
+    };
+    fake.put(PODS, {
+      ...pod,
+      metadata: { ...pod.metadata, ownerReferences: [owner] },
+      spec: { ...pod.spec, tolerations },
+    });
+  }
+
+  it("are evicted without replacements, once those on the other side are Ready", async () => {
+    const here = await ingress(0, null);
+    here.fake.timing = { endMs: 5, readyMs: null };
+    for (const node of ["old-a", "old-b", "new-1"]) daemon(here, node);
+    daemon(here, "new-2", false);
+    await refusal(run(here, { evictDaemons: true, timeoutSeconds: 0.1 }));
+    expect(here.fake.evicted).toEqual([]);
+    daemon(here, "new-2");
+    await run(here, { evictDaemons: true });
+    expect(serving(here.fake)).toEqual({ old: 0, new: 2 });
+  });
+
+  it("also move back", async () => {
+    const here = await ingress(0, null);
+    here.fake.timing = { endMs: 5, readyMs: null };
+    for (const node of ["new-1", "new-2", "new-3"])
+      here.aws.worker(node, "new", { node: { spec: { taints: [TAINT] } } });
+    for (const node of ["old-a", "new-1", "new-2"]) daemon(here, node);
+    await run(here, { evictDaemons: true, from: "new", to: "old" });
+    expect(serving(here.fake)).toEqual({ old: 1, new: 0 });
+  });
+
+  it("are refused if they tolerate the taint", async () => {
+    const here = await ingress(0, null);
+    for (const node of ["old-a", "new-1"]) daemon(here, node, true, [{ operator: "Exists" }]);
+    const { findings } = await refusal(run(here, { evictDaemons: true }));
+    expect(findings.map(({ code }) => code)).toEqual(["INGRESS-MAY-RETURN"]);
+  });
+});
+
 describe.concurrent("the ingress pods", () => {
   it.each([
     ["with a budget", 1],
@@ -250,7 +307,9 @@ describe.concurrent("a move of ingress pods that is refused", () => {
 
 describe.concurrent("a move of ingress pods that is run again", () => {
   const evictions = (context: TestContext) =>
-    journal(`${context.out}/evidence/drain/moves-1.jsonl`).map(({ event, pod }) => `${event} ${pod}`);
+    journal(`${context.out}/evidence/drain/moves-shop.ingress-1.jsonl`).map(
+      ({ event, pod }) => `${event} ${pod}`,
+    );
 
   it("waits for the substitute of what an earlier run evicted, and evicts each pod once", async () => {
     const here = await ingress(3, null);

@@ -55,6 +55,19 @@ describe.concurrent("targets are narrowed", () => {
     expect(outcome.summary).toContain("2 deregistered and drained");
   });
 
+  it("in the target groups of all ports, or in none if one is missing", async () => {
+    const here = await ingress();
+    for (const node of ["old-1", "old-3"]) here.aws.target("new", node);
+    await refusal(run(narrow, here, { moreTargetGroups: ["typo"] }));
+    expect(here.aws.log).toEqual([]);
+    const more = { moreTargetGroups: ["ingress-new"] };
+    await run(narrow, here, more);
+    expect(healthyOnes(here)).toEqual(["i-old-1", "i-old-2"]);
+    expect(here.aws.states("new")).toEqual({ "i-old-1": "healthy" });
+    await run(widen, here, more);
+    expect(Object.keys(here.aws.states("new"))).toContain("i-new-1");
+  });
+
   it("not before one that stays is healthy", async () => {
     const here = await ingress();
     const { fake, aws } = here;

@@ -26,6 +26,7 @@ export interface Declared {
 
 const KNOWN: ReadonlySet<string> = new Set([
   "aws:autoscaling/group:Group",
+  "aws:autoscaling/lifecycleHook:LifecycleHook",
   "aws:ebs/volume:Volume",
   "aws:ec2/eip:Eip",
   "aws:ec2/internetGateway:InternetGateway",
@@ -46,6 +47,7 @@ const KNOWN: ReadonlySet<string> = new Set([
   "aws:iam/rolePolicy:RolePolicy",
   "aws:iam/rolePolicyAttachment:RolePolicyAttachment",
   "aws:lb/listener:Listener",
+  "aws:lb/listenerCertificate:ListenerCertificate",
   "aws:lb/loadBalancer:LoadBalancer",
   "aws:lb/targetGroup:TargetGroup",
   "aws:route53/record:Record",
@@ -56,6 +58,7 @@ const KNOWN: ReadonlySet<string> = new Set([
   "kubernetes:core/v1:ConfigMap",
   "kubernetes:core/v1:Namespace",
   "kubernetes:core/v1:NodePatch",
+  "kubernetes:core/v1:Service",
   "kubernetes:core/v1:ServicePatch",
   "kubernetes:policy/v1:PodDisruptionBudget",
   "pulumi:providers:aws",
@@ -85,7 +88,7 @@ export async function declare<T>(make: () => T): Promise<{ made: T; declared: re
         const state = inputs as Record<string, unknown>;
         return {
           id: isComponent(type) ? undefined : `${name}-id`,
-          state: { ...state, ...outputsOf(type, name) },
+          state: { ...state, ...outputsOf(type, name, state) },
         };
       },
       call: ({ token }) => {
@@ -132,7 +135,11 @@ async function withoutStacks<T>(run: () => Promise<T>): Promise<T> {
 }
 
 /** What the provider adds to the inputs. */
-function outputsOf(type: string, name: string): Record<string, unknown> {
+function outputsOf(type: string, name: string, inputs: Record<string, unknown>): Record<string, unknown> {
+  if (type === "kubernetes:core/v1:Service") {
+    const spec = inputs["spec"] as { ports: { port: number }[] };
+    return { spec: { ...spec, ports: spec.ports.map((one) => ({ ...one, nodePort: 31_000 + one.port })) } };
+  }
   if (type === "command:local:Command") return { stdout: JSON.stringify(printed(name)) };
   if (type.startsWith("aws:")) return { arn: `${name}-arn`, dnsName: `${name}.elb.test` };
   return {};

@@ -19,7 +19,7 @@ const SERVICE_NODEPORT = defineRule({
   repair: "set ingress.nodePort to the Service's NodePort",
 });
 
-const SERVICE_SELECTOR = defineRule({
+export const SERVICE_SELECTOR = defineRule({
   code: "SERVICE-SELECTOR",
   severity: "refuse",
   rule: "the ingress Service needs a selector, by which the plan finds the ingress controller's pods",
@@ -85,7 +85,7 @@ export const targetsHealthy = condition(
         return [
           TARGETS_UNHEALTHY(
             `target group ${targetGroup}`,
-            `${count} of ${all.length} targets${zone === null ? "" : ` in ${zone}`} are healthy${detail(all.filter(({ state }) => state !== "healthy"))}; expected at least ${atLeast}`,
+            `${count} of ${all.length} targets${zone === null ? "" : ` in ${zone}`} are healthy${targetDetail(all.filter(({ state }) => state !== "healthy"))}; expected at least ${atLeast}`,
           ),
         ];
       });
@@ -148,7 +148,9 @@ export const targetsNone = condition(
   ({ aws }, { targetGroup }) => {
     const targets = aws.targetGroups.find(({ name }) => name === targetGroup)?.targets ?? [];
     if (targets.length === 0) return [];
-    return [TARGETS_LEFT(`target group ${targetGroup}`, `has ${targets.length} targets${detail(targets)}`)];
+    return [
+      TARGETS_LEFT(`target group ${targetGroup}`, `has ${targets.length} targets${targetDetail(targets)}`),
+    ];
   },
   ["aws"],
 );
@@ -191,7 +193,11 @@ export const balancerIdle = condition(
       found.activeFlows === null
         ? "its open connections are not known yet"
         : `has ${found.activeFlows} open connections${maxCutConnections === 0 ? "" : `, more than ${maxCutConnections}`}`;
-    const repair = `${BALANCER_BUSY.repair}. If only scanners are left, set ${setting}`;
+    const rest =
+      found.kind === "classic"
+        ? "For a Classic Load Balancer this is an estimate that includes connections to its instances. If its RequestCount shows no clients"
+        : "If only scanners are left";
+    const repair = `${BALANCER_BUSY.repair}. ${rest}, set ${setting}`;
     return [BALANCER_BUSY(subject, message, { repair })];
   },
   ["aws"],
@@ -214,7 +220,7 @@ function onTargetGroup(
   return group === undefined ? [TARGET_GROUP_ABSENT(`target group ${name}`, "does not exist")] : judge(group);
 }
 
-function detail(targets: readonly TargetFacts[]): string {
+export function targetDetail(targets: readonly TargetFacts[]): string {
   if (targets.length === 0) return "";
   return `: ${shortList(targets.map(({ id, state, reason }) => `${id} ${state}${reason === null ? "" : ` (${reason})`}`))}`;
 }

@@ -10,6 +10,7 @@ import type { LiveCollection } from "../../../cluster/live.ts";
 import { isTransient } from "../../../cluster/retry.ts";
 import { Refusal, type Context } from "../../runtime/context.ts";
 import type { EvictionEntry, Journal } from "../../runtime/journal.ts";
+import { isDaemon } from "./preflight.ts";
 import { replicasOf } from "./replicas.ts";
 import { sideText, type NodeLocation, type Sides } from "./sides.ts";
 import type { MoveSpec } from "./spec.ts";
@@ -215,7 +216,9 @@ export class Move {
   async #finishMoves({ serving }: PodsBySide): Promise<void> {
     for (const [uid, { entry }] of [...this.#moving]) {
       if (this.#args.pods.items.has(uid)) continue;
-      if (serving < this.#expected - (this.#moving.size - 1)) {
+      // A DaemonSet's pod gets no replacement.
+      if (entry.owner?.startsWith("DaemonSet/") === true) this.#expected -= 1;
+      else if (serving < this.#expected - (this.#moving.size - 1)) {
         await this.#refreshReplicas();
         continue;
       }
@@ -271,6 +274,8 @@ export class Move {
     if (pod.terminating || this.#moving.has(pod.uid) || (this.#retryAt.get(pod.uid) ?? 0) > now) return false;
     // A pod that is not serving can be evicted at any time.
     if (!isServing(pod)) return true;
+    // The DaemonSet's pods on the new side take over the load, so they must be Ready first.
+    if (isDaemon(pod) && (current.new.length === 0 || !current.new.every(isServing))) return false;
     const leaving = [...this.#draining].flatMap(([uid, one]) => (uid === pod.uid ? [] : [one]));
     const busyZones = [...[...this.#moving.values()].map((one) => one.zone), ...leaving];
     if (busyZones.includes(zone)) return false;

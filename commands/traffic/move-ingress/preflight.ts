@@ -85,8 +85,11 @@ export function moveFindings(
   const oldPods = servicePods(inventory, service).filter(({ nodeName }) => names.has(nodeName ?? ""));
   const buckets = classifyPods(oldPods, { acknowledged: spec.acknowledge, workloads: inventory.workloads });
   const toEvict = buckets.evict.map(({ pod }) => pod);
+  const daemons = oldPods.filter(isDaemon);
   return [
-    ...oldPods.filter(({ controller }) => controller?.kind === "DaemonSet").map(daemonFinding),
+    ...(spec.evictDaemons === true
+      ? returnFindings(inventory, daemons, old, spec)
+      : daemons.map(daemonFinding)),
     // Acknowledgements for other pods do not concern this command.
     ...drainFindings(buckets, []).filter(blocks),
     ...budgetFindings(inventory, toEvict).filter(({ severity }) => severity === "refuse"),
@@ -95,6 +98,8 @@ export function moveFindings(
     ...availabilityFindings(inventory, service, old, spec),
   ];
 }
+
+export const isDaemon = ({ controller }: PodFacts): boolean => controller?.kind === "DaemonSet";
 
 const daemonFinding = (pod: PodFacts): Finding =>
   INGRESS_DAEMONSET(
@@ -156,7 +161,7 @@ function availabilityFindings(
   const [one, ...others] = servicePods(inventory, service).filter(isServing);
   if (one !== undefined) {
     const alone = others.length === 0 && (replicasOf(service, inventory.workloads) ?? 1) < 2;
-    if (!alone || !old.some(({ name }) => name === one.nodeName)) return [];
+    if (!alone || isDaemon(one) || !old.some(({ name }) => name === one.nodeName)) return [];
     return [
       INGRESS_ALONE(
         `pod ${podKey(one)}`,
