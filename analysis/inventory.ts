@@ -135,6 +135,18 @@ export interface PodFacts {
   /** Only the constraints with `DoNotSchedule`. */
   readonly spread?: readonly SpreadConstraint[];
   readonly hostPorts?: readonly HostPort[];
+  /** The node's paths that its containers can write to through hostPath volumes. Undefined if there are none. */
+  readonly hostPaths?: readonly string[];
+  /** Undefined unless it runs a controller that writes DNS records. */
+  readonly dnsController?: DnsControllerFacts;
+}
+
+export interface DnsControllerFacts {
+  readonly kind: "external-dns" | "dns-controller";
+  /** The values of the flags that decide which records it writes. Other flags are omitted, because they may be secret. */
+  readonly flags: Readonly<Record<string, readonly string[]>>;
+  /** Some settings come from a ConfigMap, a Secret or a script, so `flags` may lack them. */
+  readonly incomplete: boolean;
 }
 
 export interface HostPort {
@@ -192,6 +204,8 @@ export interface ServiceFacts {
   readonly balancerHosts?: readonly string[];
   /** `loadBalancerSourceRanges`, or the annotation that stands for it. Absent if every client is allowed. */
   readonly sourceRanges?: readonly string[];
+  /** The names that it requests from kOps's dns-controller. Absent if there are none. */
+  readonly dnsControllerNames?: readonly string[];
   /** The GitOps or package tool that applies it, such as `Argo CD application shop`. */
   readonly managedBy?: string;
   readonly ports: readonly {
@@ -315,6 +329,8 @@ export interface WorkloadFacts {
   readonly podLabels: Readonly<Record<string, string>>;
   /** The node that its pod template names, bypassing the scheduler. Undefined if it names none. */
   readonly nodeName?: string;
+  /** The GitOps or package tool that applies it. Undefined if none has marked it. */
+  readonly managedBy?: string;
   /** The Deployment that owns a ReplicaSet. */
   readonly controller: Owner | null;
 }

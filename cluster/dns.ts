@@ -8,15 +8,71 @@ import type { Answer, Packet } from "dns-packet";
 import { z } from "zod";
 import type { DnsAnswer } from "../analysis/aws.ts";
 import { errorText } from "../analysis/support/text.ts";
+import type { Zones } from "../analysis/vpc/dns-target.ts";
+import type { AwsAccess } from "./aws/access.ts";
+import { openAws } from "./aws/open.ts";
 import { mapConcurrently } from "./concurrency.ts";
 
-export const DnsAccess = z.strictObject({
+const Questions = z.strictObject({
   /** For a wildcard, a name that it covers is queried. */
   names: z.array(z.string()),
   /** `host:port`, or `[address]:port` for IPv6. An empty list means the system's resolvers. */
   resolvers: z.array(z.string()),
 });
+type Questions = z.output<typeof Questions>;
+
+export const DnsAccess = Questions.extend({
+  /** If this is set, each name is queried only at its zone's resolvers, and so are the load balancers' own names. */
+  zones: z.array(Questions).optional(),
+  /** The names of those load balancers in AWS. Default: every load balancer in the VPCs. */
+  balancers: z.array(z.string()).optional(),
+});
 export type DnsAccess = z.output<typeof DnsAccess>;
+
+export const dnsAccessOf = (zones: Zones, balancers?: readonly string[]): DnsAccess => ({
+  names: [...new Set(zones.flatMap(({ names }) => names))],
+  resolvers: [],
+  zones: zones.map(({ names, resolvers }) => ({ names, resolvers })),
+  ...(balancers === undefined ? {} : { balancers: [...balancers] }),
+});
+
+export async function readDns(
+  access: DnsAccess,
+  aws: AwsAccess | undefined,
+  signal: AbortSignal,
+): Promise<DnsAnswer[]> {
+  const { zones, balancers } = access;
+  if (zones === undefined) return await queryDns(access, signal);
+  if (aws === undefined || zones.length === 0) return await queryZones(zones, [], signal);
+  const side = await openAws(aws, signal);
+  try {
+    const wanted = (await side.loadBalancers()).filter(({ name }) => balancers?.includes(name) ?? true);
+    return await queryZones(
+      zones,
+      wanted.map(({ dnsName }) => dnsName),
+      signal,
+    );
+  } finally {
+    side.close();
+  }
+}
+
+/** Asks each zone's resolvers for its names and for `hosts`. */
+export async function queryZones(
+  zones: readonly Questions[],
+  hosts: readonly string[],
+  signal: AbortSignal,
+): Promise<DnsAnswer[]> {
+  const ask = async (served: readonly Questions[], resolvers: string[]): Promise<DnsAnswer[]> => {
+    const names = [...new Set(served.flatMap((zone) => [...zone.names, ...hosts]))];
+    const answers = await queryDns({ names, resolvers }, signal);
+    return resolvers.length > 0 ? answers : answers.map((answer) => ({ ...answer, system: true }));
+  };
+  const listed = [...new Set(zones.flatMap(({ resolvers }) => resolvers))];
+  const servedBy = (resolver: string) => zones.filter(({ resolvers }) => resolvers.includes(resolver));
+  const rest = zones.filter(({ resolvers }) => resolvers.length === 0);
+  return (await Promise.all([...listed.map((one) => ask(servedBy(one), [one])), ask(rest, [])])).flat();
+}
 
 export interface DnsTiming {
   /** The timeout for one packet. A lost packet is resent once. */
@@ -34,7 +90,7 @@ const PROBE_LABEL = "cluster-migration-probe";
 
 /** Returns one answer for each name and resolver. A resolver's failure is returned in `error`, never thrown. */
 export async function queryDns(
-  access: DnsAccess,
+  access: Questions,
   signal: AbortSignal,
   { timeoutMs }: DnsTiming = { timeoutMs: TIMEOUT_MS },
 ): Promise<DnsAnswer[]> {

@@ -23,15 +23,17 @@ import type {
   NodeFacts,
   Owner,
   PodFacts,
-  ServiceFacts,
   WorkloadFacts,
 } from "../analysis/inventory.ts";
 import { ApiError, type Api } from "./api.ts";
 import { controllerQps } from "./controllers.ts";
+import { dnsControllerOf } from "./dns-controllers.ts";
 import { endpointFacts } from "./endpoints.ts";
+import { managerOf } from "./managers.ts";
 import { podAffinityFacts, selectorFacts } from "./pod-affinity.ts";
 import { allocatableFacts, nodeDevices, placementFacts } from "./scheduling.ts";
-import { attachmentFacts, claimFacts, volumeFacts, volumeLimitFacts } from "./storage.ts";
+import { serviceFacts } from "./services.ts";
+import { attachmentFacts, claimFacts, hostPathsOf, volumeFacts, volumeLimitFacts } from "./storage.ts";
 import { webhookFacts, type WebhookConfiguration } from "./webhooks.ts";
 
 /**
@@ -216,56 +218,8 @@ export function podFacts(pod: V1Pod): PodFacts {
     finalizers: pod.metadata?.finalizers ?? [],
     ...placementFacts(pod),
     ...podAffinityFacts(pod),
-  };
-}
-
-/** Reads the annotations that AWS's cloud provider and load balancer controller use. */
-function healthCheckOf({ metadata }: V1Service): Pick<ServiceFacts, "healthCheck"> {
-  const numberIn = (key: string): number | null => {
-    const text = metadata?.annotations?.[`service.beta.kubernetes.io/aws-load-balancer-healthcheck-${key}`];
-    return text !== undefined && /^\d+$/.test(text) ? Number(text) : null;
-  };
-  const [interval, threshold] = [numberIn("interval"), numberIn("unhealthy-threshold")];
-  if (interval === null && threshold === null) return {};
-  return {
-    healthCheck: {
-      ...(interval === null ? {} : { intervalSeconds: interval }),
-      ...(threshold === null ? {} : { unhealthyThreshold: threshold }),
-    },
-  };
-}
-
-/** Source: cloud-provider-aws, pkg/providers/v1/aws_loadbalancer.go (filterTargetNodes, isLBExternal). */
-function targetNodesOf({ metadata, spec }: V1Service): Pick<ServiceFacts, "targetNodeLabels"> {
-  const setting = (key: string): string =>
-    metadata?.annotations?.[`service.beta.kubernetes.io/aws-load-balancer-${key}`] ?? "";
-  const targetsPods =
-    setting("type") === "nlb-ip" ||
-    (setting("nlb-target-type") === "ip" &&
-      (setting("type") === "external" || spec?.loadBalancerClass !== undefined));
-  if (spec?.type !== "LoadBalancer" || targetsPods) return {};
-  const pairs = setting("target-node-labels")
-    .split(",")
-    .map((pair) => pair.trim().split("="));
-  return {
-    targetNodeLabels: Object.fromEntries(
-      pairs.flatMap(([key = "", value = ""]) => (key === "" ? [] : [[key, value] as const])),
-    ),
-  };
-}
-
-export function serviceFacts(service: V1Service): ServiceFacts {
-  const { spec } = service;
-  return {
-    namespace: service.metadata?.namespace ?? "",
-    name: service.metadata?.name ?? "",
-    type: spec?.type ?? "ClusterIP",
-    selector: spec?.selector ?? {},
-    externalTrafficPolicy: (spec?.externalTrafficPolicy ?? null) as ServiceFacts["externalTrafficPolicy"],
-    healthCheckNodePort: spec?.healthCheckNodePort ?? null,
-    ...healthCheckOf(service),
-    ...targetNodesOf(service),
-    ports: (spec?.ports ?? []).map(({ port, nodePort }) => ({ port, nodePort: nodePort ?? null })),
+    ...hostPathsOf(pod),
+    ...dnsControllerOf(pod),
   };
 }
 
@@ -316,6 +270,7 @@ export function workloadFacts(kind: string, item: Templated): WorkloadFacts {
     readyReplicas: item.status?.readyReplicas ?? 0,
     podLabels: item.spec?.template?.metadata?.labels ?? {},
     ...(nodeName === undefined ? {} : { nodeName }),
+    ...managerOf(item.metadata),
     controller: controllerOf(item.metadata?.ownerReferences),
   };
 }

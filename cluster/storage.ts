@@ -1,16 +1,19 @@
-/** Reads claims, volumes, attachments and each node's attachment limits. */
+/** Reads claims, volumes, attachments, each node's attachment limits, and pods' hostPath volumes. */
+import { posix } from "node:path";
 import type {
   V1CSINode,
   V1ObjectReference,
   V1PersistentVolume,
   V1PersistentVolumeClaim,
   V1PersistentVolumeSpec,
+  V1Pod,
   V1VolumeAttachment,
 } from "@kubernetes/client-node";
 import type {
   AttachmentFacts,
   ClaimFacts,
   NodeTerm,
+  PodFacts,
   VolumeFacts,
   VolumeLimitFacts,
 } from "../analysis/inventory.ts";
@@ -98,4 +101,16 @@ function driverOf(spec: V1PersistentVolumeSpec): string | null {
   if (spec.csi !== undefined) return spec.csi.driver;
   const found = Object.entries(IN_TREE).find(([key]) => spec[key as keyof typeof IN_TREE] !== undefined);
   return found?.[1] ?? null;
+}
+
+/** Ignores init containers, which only prepare the node or the pod. */
+export function hostPathsOf({ spec }: V1Pod): Pick<PodFacts, "hostPaths"> {
+  const paths = (spec?.volumes ?? []).flatMap(({ name, hostPath }) => {
+    if (hostPath === undefined || hostPath.type === "Socket" || hostPath.type === "CharDevice") return [];
+    return (spec?.containers ?? [])
+      .flatMap(({ volumeMounts = [] }) => volumeMounts)
+      .filter((mount) => mount.name === name && mount.readOnly !== true)
+      .map(({ subPath = "" }) => posix.resolve("/", hostPath.path, subPath));
+  });
+  return paths.length === 0 ? {} : { hostPaths: [...new Set(paths)] };
 }

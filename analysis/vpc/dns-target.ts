@@ -1,7 +1,7 @@
-/** A DNS name points either to a load balancer (a CNAME record) or to machines (A records). */
+/** A DNS name points either to a load balancer (a CNAME or alias record) or to machines (A records). */
 import { z } from "zod";
-import type { AwsFacts, DnsAnswer, RecordFacts } from "../aws.ts";
-import { plainName } from "../support/hosts.ts";
+import type { AwsFacts, DnsAnswer, LoadBalancerFacts, RecordFacts } from "../aws.ts";
+import { plainName, sameHost } from "../support/hosts.ts";
 
 export const DnsTarget = z.union([
   z.strictObject({
@@ -70,4 +70,62 @@ export function answerPointsTo({ chain, error }: DnsAnswer, expected: ResolvedTa
   return expected.type === "CNAME"
     ? values.some((value) => expected.values.includes(value))
     : values.length > 0 && values.every((value) => expected.values.includes(value));
+}
+
+/** The names of one load balancer, by zone. The user changes the records of a zone without an id. */
+export const Zones = z.array(
+  z.strictObject({
+    zoneId: z.string().optional(),
+    names: z.array(z.string()),
+    ttlSeconds: z.number().nonnegative(),
+    /** An empty list means the system's resolvers. */
+    resolvers: z.array(z.string()),
+  }),
+);
+export type Zones = z.output<typeof Zones>;
+export type Zone = Zones[number];
+
+type Host = Pick<LoadBalancerFacts, "dnsName">;
+
+/** AWS's console puts `dualstack.` before the name of a Classic or Application Load Balancer. */
+export const namesBalancer = (value: string, { dnsName }: Host): boolean =>
+  plainName(value).replace(/^dualstack\./, "") === plainName(dnsName);
+
+export const recordIsOn = ({ type, values }: RecordFacts, balancer: Host): boolean =>
+  ADDRESS_TYPES.has(type) && values.some((value) => namesBalancer(value, balancer));
+
+/** A name that points to a listed name follows it, and is not changed itself. */
+export const isListed = (target: string, zones: Zones): boolean =>
+  zones.some(({ names }) => names.some((name) => sameHost(name, target)));
+
+export const recordText = ({ type, alias, values }: RecordFacts): string =>
+  `${type}${alias === undefined ? "" : " alias"} ${values.join(", ")}`;
+
+/** With split-horizon DNS, only a zone's own resolvers see its records. */
+export const answersFor = (dns: readonly DnsAnswer[], { resolvers }: Zone, name: string): DnsAnswer[] =>
+  dns.filter(
+    (one) =>
+      one.name === name && (one.system === true ? resolvers.length === 0 : resolvers.includes(one.resolver)),
+  );
+
+const addressesIn = ({ chain }: DnsAnswer): string[] =>
+  chain.filter(({ type }) => type === "A").map(({ value }) => value);
+
+/** The addresses that any resolver returned for the load balancer's own name. */
+export const addressesOf = (dns: readonly DnsAnswer[], balancer: Host): string[] =>
+  dns.filter(({ name }) => namesBalancer(name, balancer)).flatMap(addressesIn);
+
+/**
+ * The load balancers to which an answer sends clients. An alias or a flattened CNAME yields only addresses. One shared
+ * address is enough, because two answers for the same load balancer can differ as it scales or a zone fails.
+ */
+export function balancersIn<Balancer extends Host>(
+  answer: DnsAnswer,
+  balancers: readonly Balancer[],
+  dns: readonly DnsAnswer[],
+): Balancer[] {
+  const named = balancers.filter((one) => answer.chain.some(({ value }) => namesBalancer(value, one)));
+  if (named.length > 0) return named;
+  const addresses = addressesIn(answer);
+  return balancers.filter((one) => addressesOf(dns, one).some((address) => addresses.includes(address)));
 }

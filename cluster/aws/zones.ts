@@ -1,9 +1,13 @@
 /**
  * Reads the records of given names from Route 53. An account may send five requests a second (Route 53 guide, "Quotas") and a
- * page has 300 records, so requests are sent one at a time and a large zone is never read in full.
+ * page has 300 records, so requests are sent one at a time and a large zone is read in full only on request.
  * Source of the order and paging: Route 53 API reference, ListResourceRecordSets.
  */
-import { ListResourceRecordSetsCommand, type ListResourceRecordSetsRequest } from "@aws-sdk/client-route-53";
+import {
+  ListResourceRecordSetsCommand,
+  type ListResourceRecordSetsRequest,
+  type ResourceRecordSet,
+} from "@aws-sdk/client-route-53";
 import type { RecordFacts } from "../../analysis/aws.ts";
 import { plainName } from "../../analysis/support/hosts.ts";
 import { recordFacts } from "./facts.ts";
@@ -17,6 +21,10 @@ export async function readRecords(
 ): Promise<RecordFacts[]> {
   const records: RecordFacts[] = [];
   for (const zoneId of zoneIds) {
+    if (session.access.wholeZones === true && names.length > 0) {
+      records.push(...(await readZone(session, zoneId)));
+      continue;
+    }
     const zone = new Zone(session, zoneId);
     // In Route 53's order, so that one page serves several names. The loop also visits the names that it adds.
     const wanted = new Set(names.map(plainName).sort((a, b) => (sortKey(a) < sortKey(b) ? -1 : 1)));
@@ -30,6 +38,13 @@ export async function readRecords(
   return records;
 }
 
+export const readZone = async (session: AwsSession, zoneId: string): Promise<RecordFacts[]> =>
+  (await readRecordSets(session, zoneId)).map((set) => recordFacts(zoneId, set));
+
+/** Returns all records of a zone exactly as Route 53 lists them. */
+export const readRecordSets = (session: AwsSession, zoneId: string): Promise<ResourceRecordSet[]> =>
+  new Zone(session, zoneId).all();
+
 const sortKey = (name: string): string => `${name.split(".").reverse().join(".")}.`;
 
 type Position = Pick<
@@ -38,6 +53,7 @@ type Position = Pick<
 >;
 
 interface Page {
+  readonly sets: readonly ResourceRecordSet[];
   readonly records: readonly RecordFacts[];
   /** Where the next page starts; null on the last page. */
   readonly next: Position | null;
@@ -75,6 +91,16 @@ class Zone {
     return records;
   }
 
+  async all(): Promise<ResourceRecordSet[]> {
+    const sets: ResourceRecordSet[] = [];
+    for (let from: Position | null = {}; from !== null;) {
+      const page: Page = await this.#read(from);
+      sets.push(...page.sets);
+      from = page.next;
+    }
+    return sets;
+  }
+
   async #read(from: Position): Promise<Page> {
     const page = await this.#session.call("route53:ListResourceRecordSets", (options) =>
       this.#session.route53.send(
@@ -88,6 +114,7 @@ class Zone {
       StartRecordIdentifier: page.NextRecordIdentifier,
     };
     return {
+      sets: page.ResourceRecordSets ?? [],
       records: (page.ResourceRecordSets ?? []).map((record) => recordFacts(this.#id, record)),
       next: page.IsTruncated === true ? next : null,
     };

@@ -107,6 +107,11 @@ const Container = z.object({
   image: z.string().optional(),
   command: z.array(z.string()).optional(),
   args: z.array(z.string()).optional(),
+  env: z.array(z.object({ name: z.string(), value: z.coerce.string().optional() })).optional(),
+  envFrom: z.array(z.object({})).optional(),
+  volumeMounts: z
+    .array(z.object({ name: z.string(), readOnly: z.boolean().optional(), subPath: z.string().optional() }))
+    .optional(),
   restartPolicy: z.string().optional(),
   ports: z
     .array(
@@ -134,6 +139,7 @@ const Pod = z.object({
         z.looseObject({
           name: z.string(),
           emptyDir: z.unknown().optional(),
+          hostPath: z.object({ path: z.string(), type: z.string().optional() }).optional(),
           ephemeral: z.unknown().optional(),
           persistentVolumeClaim: z.object({ claimName: z.string() }).optional(),
         }),
@@ -239,6 +245,16 @@ const PodDisruptionBudget = z.object({
     .optional(),
 });
 
+const ServicePort = z.object({
+  port: z.number(),
+  nodePort: z.number().optional(),
+  targetPort: z.union([z.number(), z.string()]).optional(),
+  protocol: z.string().optional(),
+});
+const BalancerStatus = z.object({
+  ingress: z.array(z.object({ hostname: z.string().optional() })).optional(),
+});
+
 const Service = z.object({
   metadata: Namespaced,
   spec: z.object({
@@ -247,8 +263,10 @@ const Service = z.object({
     externalTrafficPolicy: z.enum(["Cluster", "Local"]).optional(),
     loadBalancerClass: z.string().optional(),
     healthCheckNodePort: z.number().optional(),
-    ports: z.array(z.object({ port: z.number(), nodePort: z.number().optional() })).optional(),
+    loadBalancerSourceRanges: z.array(z.string()).optional(),
+    ports: z.array(ServicePort).optional(),
   }),
+  status: z.object({ loadBalancer: BalancerStatus.optional() }).optional(),
 });
 
 const List = z.array(z.string()).optional();

@@ -12,10 +12,10 @@ import {
   namespaceFacts,
   nodeFacts,
   podFacts,
-  serviceFacts,
   workloadFacts,
   type Templated,
 } from "../inventory.ts";
+import { serviceFacts } from "../services.ts";
 import { endpointFacts, serviceOf } from "../endpoints.ts";
 import { attachmentFacts, claimFacts, volumeFacts, volumeLimitFacts } from "../storage.ts";
 import { webhookFacts } from "../webhooks.ts";

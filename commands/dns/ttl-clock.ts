@@ -15,7 +15,7 @@ const DNS_TTL = defineRule({
   repair: "wait until the TTL has passed",
 });
 
-/** The part of a spec that both DNS commands share. */
+/** The part of a spec that the DNS commands share. */
 export const TtlSpec = z.strictObject({
   /** The TTL of the old records. A resolver may return the old answer for this long. */
   previousTtlSeconds: z.number().nonnegative(),
@@ -50,7 +50,7 @@ export async function waitOutTtl(
   change: Change,
   look: () => Promise<Observation>,
 ): Promise<SteadyResult & { readonly seenAt: Date | null }> {
-  const file = await context.path("evidence", context.document.stage, `${prefix}-${since}.mark`);
+  const file = await clockFile(context, prefix, since);
   const start = await readStart(file, change);
   // A start in the future means that the system clock was set back.
   let seenAt = start !== null && start <= context.now() ? start : null;
@@ -72,6 +72,14 @@ export async function waitOutTtl(
     return [DNS_TTL(change.names.join(", "), message), ...findings];
   });
   return { ...result, seenAt };
+}
+
+const clockFile = (context: Context, prefix: string, since: number): Promise<string> =>
+  context.path("evidence", context.document.stage, `${prefix}-${since}.mark`);
+
+/** Discards the time that an earlier run has waited. */
+export async function resetTtl(context: Context, prefix: string, since: number): Promise<void> {
+  await rm(await clockFile(context, prefix, since), { force: true });
 }
 
 /** Null if the file is missing, unreadable, or about another change. */

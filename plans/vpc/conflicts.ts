@@ -6,6 +6,7 @@ import {
   type ExistingBalancer,
 } from "../../analysis/adoption/balancer.ts";
 import type { Finding, Severity } from "../../analysis/finding.ts";
+import { lostListenerFindings } from "../../analysis/vpc/fit/adoptable.ts";
 import type { Fleet } from "../../analysis/vpc/groups.ts";
 import { CONFIG_ROOT } from "../../analysis/vpc/settings.ts";
 import { moveSettingsOf } from "./control-plane/settings.ts";
@@ -69,6 +70,13 @@ export class Conflicts {
   /** Reports deletion protection, and settings that the load balancer's successor would lose. */
   async ingressBalancer(fleet: Fleet, deletion: Deletion): Promise<Finding[]> {
     return balancerFindings(await this.#ingress(fleet), this.#settings.config.ingress, "ingress", deletion);
+  }
+
+  /** Refuses each listener of the old load balancer that the new one lacks, unless it is left behind. */
+  async ingressListeners(): Promise<Finding[]> {
+    const old = await this.#ingress("old");
+    if (old === null || old.otherPorts.length === 0) return [];
+    return lostListenerFindings(old, await this.#ingress("migration"), this.#settings.config.leaveBehind);
   }
 
   /** Reports only deletion protection, because the successor already exists. */

@@ -8,7 +8,7 @@ import type {
 } from "@kubernetes/client-node";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { serviceFacts } from "../../cluster/inventory.ts";
+import { serviceFacts } from "../../cluster/services.ts";
 import { milliValue, wholeValue } from "../../cluster/quantity.ts";
 import { placementFacts, podRequests } from "../../cluster/scheduling.ts";
 import { attachmentFacts, claimFacts, volumeFacts, volumeLimitFacts } from "../../cluster/storage.ts";

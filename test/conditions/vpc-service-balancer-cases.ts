@@ -1,7 +1,7 @@
 /** Conditions on the load balancers of other Services. */
 import type { V1Service } from "@kubernetes/client-node";
 import type { ConditionCall } from "../../analysis/conditions/index.ts";
-import { serviceFacts } from "../../cluster/inventory.ts";
+import { serviceFacts } from "../../cluster/services.ts";
 import { account, instance, worker } from "../analysis/vpc/aws.ts";
 import { world, type Case } from "./case.ts";
 

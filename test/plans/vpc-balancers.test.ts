@@ -56,7 +56,7 @@ it.each<[string, Partial<ExistingBalancer>, Tree, string]>([
   ["shared", zonal, { "ingress.crossZone": true }, ""],
   ["control-plane", zonal, {}, "warn BALANCER-ZONAL"],
   ["baseline", { protocol: "TLS" }, {}, "refuse BALANCER-LISTENER"],
-  ["baseline", { otherPorts: [443] }, {}, "warn BALANCER-LISTENER"],
+  ["shared", { otherPorts: [443] }, {}, "warn BALANCER-LISTENER"],
   ["baseline", guarded, {}, "warn BALANCER-PROTECTED"],
   ["retire", guarded, {}, "refuse BALANCER-PROTECTED"],
   ["api-retire", guarded, {}, "refuse BALANCER-PROTECTED"],

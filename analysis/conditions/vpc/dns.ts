@@ -21,35 +21,35 @@ export const BALANCER_ABSENT = defineRule({
   repair: "run pulumi up at the stage that creates it, and compare its name with the config",
 });
 
-const RECORD_ABSENT = defineRule({
+export const RECORD_ABSENT = defineRule({
   code: "RECORD-ABSENT",
   severity: "hold",
   rule: "the hosted zone must have a record for each name",
   repair: "compare the zone's records with the names in the config",
 });
 
-const RECORD_ELSEWHERE = defineRule({
+export const RECORD_ELSEWHERE = defineRule({
   code: "RECORD-ELSEWHERE",
   severity: "hold",
   rule: "each name's record must point to the stage's target",
   repair: "wait for the change to take effect. If this persists, compare the record with its expected target",
 });
 
-const DNS_UNASKED = defineRule({
+export const DNS_UNASKED = defineRule({
   code: "DNS-UNASKED",
   severity: "hold",
   rule: "each DNS name must be checked with at least one resolver",
   repair: "check the resolvers in the config",
 });
 
-const DNS_STALE = defineRule({
+export const DNS_STALE = defineRule({
   code: "DNS-STALE",
   severity: "hold",
   rule: "every resolver must return the stage's target, because clients follow their own resolver's cache",
   repair: "wait until the old TTL has passed. If this persists, compare the record with its expected target",
 });
 
-const DNS_NO_ANSWER = defineRule({
+export const DNS_NO_ANSWER = defineRule({
   code: "DNS-NO-ANSWER",
   severity: "hold",
   rule: "every resolver must resolve the name",

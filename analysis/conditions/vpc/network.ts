@@ -106,7 +106,7 @@ function routeFindings(aws: AwsFacts, peering: PeeringFacts, one: VpcFacts, othe
 }
 
 /** The route tables with associated subnets, and the main table if any subnet has no association. */
-function tablesInUse({ routeTables, subnets }: AwsFacts, vpc: VpcFacts): RouteTableFacts[] {
+export function tablesInUse({ routeTables, subnets }: AwsFacts, vpc: VpcFacts): RouteTableFacts[] {
   const tables = routeTables.filter(({ vpcId }) => vpcId === vpc.id);
   const associated = new Set(tables.flatMap(({ subnetIds }) => subnetIds));
   const rest = subnets.some(({ vpcId, id }) => vpcId === vpc.id && !associated.has(id));

@@ -1,11 +1,13 @@
+import { clusterFits } from "../fit.ts";
 import { stage } from "../stage.ts";
 
 export const baseline = stage({
   name: "baseline",
   does: ({ config, fleets }) =>
     `Adopts the workers' infrastructure in ${config.old.name} unchanged: the network, the shared resources, ${fleets.old.groups.length} Auto Scaling groups, the DNS records and the ingress Service's traffic policy.`,
-  gate: ({ need }) => [
+  gate: ({ need, ...settings }) => [
     need.servicePresent(),
+    ...clusterFits(settings),
     need.trafficPolicy("Local"),
     need.etcdHealthy(),
     need.canTerminate("old", "drain"),
@@ -13,6 +15,7 @@ export const baseline = stage({
   ],
   conflicts: ({ conflicts }, known) =>
     conflicts.all(
+      conflicts.ingressListeners(),
       conflicts.unadoptedWorkers(known),
       conflicts.ingressBalancer("old", { deletedAt: "retire", ifProtected: "warn" }),
     ),

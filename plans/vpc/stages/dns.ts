@@ -1,3 +1,4 @@
+import { noPortCloses } from "../fit.ts";
 import { stage } from "../stage.ts";
 import { restoresDns, staleClients, switchesDns } from "../texts.ts";
 
@@ -5,11 +6,13 @@ export const dns = stage({
   name: "dns",
   does: ({ config, fleets }) =>
     switchesDns(config.dns.names, `load balancer ${fleets.migration.loadBalancer}`),
-  gate: ({ need }) => [
+  gate: ({ need, ...settings }) => [
     need.targetsHealthy("migration"),
     need.trafficPolicy("Cluster"),
     need.recordsPointTo("old", "migration"),
+    noPortCloses(settings),
   ],
+  conflicts: ({ conflicts }) => conflicts.ingressListeners(),
   after: (run) => run.waitForDns("migration"),
   check: ({ need }) => [
     need.recordsPointTo("migration"),

@@ -1,3 +1,4 @@
+import { dataMovable } from "../fit.ts";
 import { stage } from "../stage.ts";
 import { EVICTION_EFFECTS } from "../texts.ts";
 
@@ -5,7 +6,7 @@ export const drain = stage({
   name: "drain",
   does: ({ config }) =>
     `Drains the workers in ${config.old.name} through the eviction API, as fast as the PodDisruptionBudgets allow. Terminates each instance once it is empty, its volumes are detached and it is deregistered.`,
-  gate: ({ need }) => [
+  gate: ({ need, ...settings }) => [
     need.groupNodesReady("migration"),
     need.tainted("old", true),
     need.noWarmPools("old"),
@@ -15,6 +16,7 @@ export const drain = stage({
     need.trafficPolicy("Local"),
     need.balancerIdle("old"),
     need.serviceBalancersMoved(),
+    dataMovable(settings),
     need.drainable("old"),
     need.fits("old", "migration"),
     need.etcdHealthy(),
