@@ -38,12 +38,16 @@ export async function markControlPlane(api: Api, node: NodeFacts): Promise<void>
 }
 
 /** Service controllers take nodes with this label out of their load balancers. Source: Kubernetes docs, "Well-Known Labels". */
-const EXCLUDED = "node.kubernetes.io/exclude-from-external-load-balancers";
+export const EXCLUDED = "node.kubernetes.io/exclude-from-external-load-balancers";
 
-/** Excludes the node from load balancers. Does nothing if the node is gone. */
-export async function excludeFromLoadBalancers(api: Api, name: string): Promise<void> {
+/** Excludes the node from load balancers; a null value removes the label. Does nothing if the node is gone. */
+export async function excludeFromLoadBalancers(
+  api: Api,
+  name: string,
+  value: string | null = "true",
+): Promise<void> {
   try {
-    await patch(api, name, { metadata: { labels: { [EXCLUDED]: "true" } } });
+    await patch(api, name, { metadata: { labels: { [EXCLUDED]: value } } });
   } catch (error) {
     if (!(error instanceof ApiError && error.status === 404)) throw error;
   }

@@ -1,10 +1,33 @@
 /** Selects the cluster's workers in one VPC. A node's VPC comes from its instance, not from its name or address. */
 
-import type { AwsFacts, InstanceFacts, VpcFacts } from "../aws.ts";
+import type { AwsFacts, InstanceFacts, Tags, VpcFacts } from "../aws.ts";
 import type { Inventory, NodeFacts } from "../inventory.ts";
 
 /** Tag on everything in AWS that belongs to the cluster. */
 export const CLUSTER_TAG = "KubernetesCluster";
+
+export interface Membership {
+  readonly clusterTag: string;
+  /** Auto Scaling groups that belong to the cluster whatever their tags. */
+  readonly groups?: readonly string[] | undefined;
+}
+
+/** Adds the cluster's tag to the facts of a listed group, or of one of its instances. Nothing is tagged in AWS. */
+export const asMember = <Facts extends { readonly tags: Tags }>(
+  facts: Facts,
+  group: string | null,
+  { clusterTag, groups = [] }: Membership,
+): Facts =>
+  group !== null && groups.includes(group)
+    ? { ...facts, tags: { ...facts.tags, [CLUSTER_TAG]: clusterTag } }
+    : facts;
+
+/** Applies {@link asMember} to facts from files, as a live read does. */
+export const withClusterGroups = (aws: AwsFacts, membership: Membership): AwsFacts => ({
+  ...aws,
+  groups: aws.groups.map((group) => asMember(group, group.name, membership)),
+  instances: aws.instances.map((instance) => asMember(instance, instance.group, membership)),
+});
 
 export interface WorkerSelector {
   /** The VPC's tag `Name`. */

@@ -15,6 +15,8 @@ export const AwsAccess = z.strictObject({
   classic: z.boolean().optional(),
   /** Hosted zones whose records are read. */
   zoneIds: z.array(z.string()),
+  /** Reads all records of the zones instead of only those of the given names. */
+  wholeZones: z.boolean().optional(),
   /** The EBS volumes of the control plane's members. Default: none. */
   volumeIds: z.array(z.string()).optional(),
   /** A cleanup searches for resources whose `Name` tag contains this text. Default: no search. */

@@ -2,9 +2,11 @@
 import {
   CreateOrUpdateTagsCommand,
   DeleteTagsCommand,
+  ResumeProcessesCommand,
   SetDesiredCapacityCommand,
   SuspendProcessesCommand,
   TerminateInstanceInAutoScalingGroupCommand,
+  UpdateAutoScalingGroupCommand,
 } from "@aws-sdk/client-auto-scaling";
 import { DeregisterTargetsCommand, RegisterTargetsCommand } from "@aws-sdk/client-elastic-load-balancing-v2";
 import type {
@@ -62,6 +64,11 @@ export class SdkSide implements AwsSide {
     return await readTargets(this.#session, arn);
   }
 
+  async classicTargets(name: string): Promise<readonly TargetFacts[]> {
+    const { readClassicTargets } = await import("./classic-targets.ts");
+    return await readClassicTargets(this.#session, name);
+  }
+
   async loadBalancers(): Promise<LoadBalancerFacts[]> {
     return await readLoadBalancers(this.#session, await this.#ids());
   }
@@ -85,6 +92,11 @@ export class SdkSide implements AwsSide {
       if (answer === null && batch.length > 1)
         for (const target of batch) await this.deregister(arn, [target]);
     }
+  }
+
+  async deregisterClassic(name: string, instanceId: string): Promise<void> {
+    const { deregisterClassic } = await import("./classic-targets.ts");
+    await deregisterClassic(this.#session, name, instanceId);
   }
 
   async register(arn: string, instanceIds: readonly string[]): Promise<void> {
@@ -111,6 +123,24 @@ export class SdkSide implements AwsSide {
     await this.#session.call("autoscaling:SuspendProcesses", (options) =>
       this.#session.autoScaling.send(
         new SuspendProcessesCommand({ AutoScalingGroupName: group, ScalingProcesses: [...processes] }),
+        options,
+      ),
+    );
+  }
+
+  async resume(group: string, processes: readonly string[]): Promise<void> {
+    await this.#session.call("autoscaling:ResumeProcesses", (options) =>
+      this.#session.autoScaling.send(
+        new ResumeProcessesCommand({ AutoScalingGroupName: group, ScalingProcesses: [...processes] }),
+        options,
+      ),
+    );
+  }
+
+  async setMinimum(group: string, instances: number): Promise<void> {
+    await this.#session.call("autoscaling:UpdateAutoScalingGroup", (options) =>
+      this.#session.autoScaling.send(
+        new UpdateAutoScalingGroupCommand({ AutoScalingGroupName: group, MinSize: instances }),
         options,
       ),
     );

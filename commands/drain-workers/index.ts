@@ -88,7 +88,20 @@ export async function drainAll(
     // This may be fewer than `subjects`: an instance that became a Node during the pass is left for the next round.
     for (const { subject } of pass.terminations) handled.add(subject.instance);
   }
+  if (spec.endInstances && spec.aws.groups !== undefined)
+    await withRetries(context, () => zeroEmptyGroups(context, spec, aws), timing.pollMs);
   return outcomeOf(spec, passes, file);
+}
+
+/** A held group's desired capacity still counts instances that it lost or never launched, and no termination lowers that part. */
+async function zeroEmptyGroups(context: Context, spec: DrainWorkersSpec, aws: AwsSide): Promise<void> {
+  const [groups, instances] = await Promise.all([aws.groups(), aws.instances()]);
+  for (const { name, min, desired, suspended } of groups) {
+    const held = spec.groups.includes(name) && suspended.includes("Launch") && min === 0;
+    if (!held || desired === 0 || instances.some(({ group }) => group === name)) continue;
+    await aws.resize(name, 0);
+    context.progress(`group ${name}: has no instance, so lowered its desired capacity from ${desired} to 0`);
+  }
 }
 
 /** Reports reviewed nodes that no longer exist. AWS may have reclaimed a spot instance, or an earlier run terminated it. */

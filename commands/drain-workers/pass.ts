@@ -73,6 +73,9 @@ const terminationsOf = (context: Context, args: PassArgs, view: DrainView): Term
     ...args,
     context,
     vpcId: args.view.vpcId,
+    classic: args.view.aws.loadBalancers
+      .filter(({ kind, vpcId }) => kind === "classic" && vpcId === args.view.vpcId)
+      .map(({ name }) => name),
     isEmpty: (node) => {
       const { evict, terminating, refuse } = view.bucketsOf(node, args.spec.acknowledge);
       return evict.length + terminating.length + refuse.length === 0;

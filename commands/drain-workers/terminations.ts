@@ -5,7 +5,7 @@
  * kubernetes-sigs/aws-ebs-csi-driver#1107 (an instance was terminated before its volumes were detached).
  */
 import type { V1Node, V1VolumeAttachment } from "@kubernetes/client-node";
-import type { GroupFacts, InstanceFacts, TargetGroupFacts } from "../../analysis/aws.ts";
+import type { GroupFacts, InstanceFacts } from "../../analysis/aws.ts";
 import { defineRule, type Finding } from "../../analysis/finding.ts";
 import type { AttachmentFacts } from "../../analysis/inventory.ts";
 import { instanceIdOf } from "../../analysis/vpc/select.ts";
@@ -18,6 +18,7 @@ import { pause, throwIfStopped } from "../../cluster/interrupt.ts";
 import { Refusal, type Context } from "../runtime/context.ts";
 import type { Journal } from "../runtime/journal.ts";
 import { isTransient } from "../../cluster/retry.ts";
+import { deregisterAll, type Balancers, type TargetList } from "./deregister.ts";
 import {
   Termination,
   type TerminationEntry,
@@ -32,12 +33,10 @@ const INSTANCE_STAYS = defineRule({
   repair: "fix what the instance is waiting for, then run `pulumi up` again to continue",
 });
 
-export interface TerminationsArgs {
+export interface TerminationsArgs extends Balancers {
   readonly context: Context;
   readonly aws: AwsSide;
   readonly journal: Journal<TerminationEntry>;
-  /** The VPC whose target groups may contain the instances. */
-  readonly vpcId: string;
   /** Milliseconds since the epoch. */
   readonly deadline: number;
   /** Answers from the watch's cache. */
@@ -218,18 +217,14 @@ export class Terminations {
 
   async #deregister(terminations: readonly Termination[]): Promise<void> {
     if (terminations.length === 0) return;
-    const { aws, vpcId, context } = this.#args;
+    const { aws, context } = this.#args;
     // Otherwise the controller for Services of type LoadBalancer would register these nodes again.
     for (const { subject } of terminations.filter((termination) => !termination.reached("deregistered")))
       if (subject.node !== null) await excludeFromLoadBalancers(context.api, subject.node);
-    const targetGroups = (await aws.targetGroups()).filter((group) => group.vpcId === vpcId);
     const ids = new Set(terminations.map((termination) => termination.subject.instance));
-    for (const group of targetGroups) {
-      const registered = group.targets.filter(({ id, state }) => ids.has(id) && state !== "draining");
-      if (registered.length > 0) await aws.deregister(group.arn, registered);
-    }
+    const lists = await deregisterAll(aws, this.#args, ids);
     for (const termination of terminations) {
-      const memberOf = targetGroups.filter((group) =>
+      const memberOf = lists.filter((group) =>
         group.targets.some(({ id }) => id === termination.subject.instance),
       );
       const busy = memberOf.filter((group) => isTarget(group, termination.subject.instance));
@@ -240,9 +235,7 @@ export class Terminations {
         );
       if (busy.length > 0) {
         termination.revert("untargeted");
-        termination.wait(
-          `it is draining in target group ${busy.map((group) => targetText(group)).join(", ")}`,
-        );
+        termination.wait(`it is draining in ${busy.map(({ text }) => text).join(", ")}`);
       } else if (!termination.reached("untargeted")) await termination.reach("untargeted");
     }
   }
@@ -359,11 +352,8 @@ function markOccupied(termination: Termination): void {
   termination.wait("a pod is on it again");
 }
 
-const isTarget = ({ targets }: TargetGroupFacts, instance: string): boolean =>
+const isTarget = ({ targets }: TargetList, instance: string): boolean =>
   targets.some(({ id, state }) => id === instance && state !== "unused");
-
-const targetText = ({ name, deregistrationDelaySeconds }: TargetGroupFacts): string =>
-  `${name} (deregistration delay ${deregistrationDelaySeconds} s)`;
 
 const attachedText = (attached: readonly AttachmentFacts[]): string =>
   `volume ${attached.map(({ volume, name }) => `${volume ?? "(inline)"} (VolumeAttachment ${name})`).join(", ")} is attached to it`;
@@ -371,7 +361,7 @@ const attachedText = (attached: readonly AttachmentFacts[]): string =>
 function repairOf(termination: Termination): string {
   if (termination.waitReason.includes("VolumeAttachment"))
     return "find the pod that still uses the volume and check the CSI driver's log; once it is detached, run `pulumi up` again to continue";
-  if (termination.waitReason.includes("target group"))
+  if (termination.waitReason.includes("is draining in"))
     return "wait for the deregistration delay, then run `pulumi up` again; raise drain.timeoutSeconds to allow for it";
   return INSTANCE_STAYS.repair;
 }

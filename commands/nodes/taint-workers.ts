@@ -54,7 +54,7 @@ const Spec = z.strictObject({
 });
 export type TaintSpec = z.output<typeof Spec>;
 
-const REQUESTS_AT_ONCE = 16;
+export const REQUESTS_AT_ONCE = 16;
 
 export interface TaintTiming {
   /** How often to poll for nodes that have joined. */
@@ -227,9 +227,9 @@ async function setAll(
     });
 }
 
-const occupiedFinding = (
+export const occupiedFinding = (
   name: string,
-  { taint: { key, value, effect } }: TaintSpec,
+  { taint: { key, value, effect } }: Pick<TaintSpec, "taint">,
   existing: string,
 ): Finding =>
   TAINT_OCCUPIED(
@@ -240,5 +240,5 @@ const occupiedFinding = (
     },
   );
 
-const readNodes = async (context: Context): Promise<NodeFacts[]> =>
+export const readNodes = async (context: Context): Promise<NodeFacts[]> =>
   (await context.api.list<V1Node>("/api/v1/nodes")).items.map(nodeFacts);

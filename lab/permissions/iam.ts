@@ -1,4 +1,4 @@
-/** Compares an IAM policy with logged calls: actions, and the condition on the cluster's tag. ARNs are not compared. */
+/** Compares an IAM policy with logged calls: actions, and the condition on the cluster's tag. ARNs and other conditions are not compared. */
 import { z } from "zod";
 import type { StackCall } from "../cloud/endpoint/stack-calls.ts";
 import { compare, type Comparison } from "./comparison.ts";
@@ -9,7 +9,7 @@ const Policy = z.object({
       Effect: z.literal("Allow"),
       Action: z.union([z.string(), z.array(z.string())]),
       Condition: z
-        .strictObject({ StringEquals: z.strictObject({ "aws:ResourceTag/KubernetesCluster": z.string() }) })
+        .object({ StringEquals: z.strictObject({ "aws:ResourceTag/KubernetesCluster": z.string() }) })
         .optional(),
     }),
   ),

@@ -62,6 +62,8 @@ export class FakeAws implements AwsSide {
   keepsVolumes = false;
   /** An instance is off. */
   onEnd: (id: string) => void = () => undefined;
+  /** The instances of Classic Load Balancers, by name. A deregistered one drains until a test removes it. */
+  readonly classic = new Map<string, readonly TargetFacts[]>();
   /** EBS volumes, by id. */
   readonly ebs = new Map<string, EbsVolumeFacts>();
 
@@ -171,6 +173,18 @@ export class FakeAws implements AwsSide {
     return this.#answer("targets", () => [...this.#of(arn).values()]);
   }
 
+  classicTargets(name: string): Promise<readonly TargetFacts[]> {
+    return this.#answer("classicTargets", () => this.classic.get(name) ?? []);
+  }
+
+  async deregisterClassic(name: string, id: string): Promise<void> {
+    await this.#done("deregisterClassic", id);
+    const targets = this.classic
+      .get(name)
+      ?.map((one) => (one.id === id ? { ...one, state: "draining" } : one));
+    this.classic.set(name, targets ?? []);
+  }
+
   loadBalancers(): Promise<readonly LoadBalancerFacts[]> {
     return this.#answer("loadBalancers", () => this.#loadBalancers());
   }
@@ -245,6 +259,16 @@ export class FakeAws implements AwsSide {
     await this.#done("suspend", group);
     const { suspended } = this.group(group);
     this.group(group, { suspended: [...suspended, ...processes] });
+  }
+
+  async resume(group: string, processes: readonly string[]): Promise<void> {
+    await this.#done("resume", group);
+    this.group(group, { suspended: this.group(group).suspended.filter((one) => !processes.includes(one)) });
+  }
+
+  async setMinimum(group: string, min: number): Promise<void> {
+    await this.#done("setMinimum", group);
+    this.group(group, { min, desired: Math.max(min, this.group(group).desired) });
   }
 
   async tagGroup(group: string, key: string, value: string | null): Promise<void> {

@@ -2,10 +2,11 @@
 import { readdirSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
-import { parseAllDocuments } from "yaml";
+import { parse, parseAllDocuments } from "yaml";
 import { z } from "zod";
 import { readInventory } from "../../cluster/inventory.ts";
 import type { Api } from "../../cluster/api.ts";
+import { CopyConfig } from "../../config/vpc-copy.ts";
 import { exampleStack, page, ROOT } from "./example.ts";
 
 const Rule = z.object({
@@ -86,7 +87,9 @@ const Statement = z.object({
   Effect: z.literal("Allow"),
   Action: z.union([z.string(), z.array(z.string())]),
   Resource: z.union([z.string(), z.array(z.string())]),
-  Condition: z.record(z.string(), z.record(z.string(), z.string())).optional(),
+  Condition: z
+    .record(z.string(), z.record(z.string(), z.union([z.string(), z.array(z.string())])))
+    .optional(),
 });
 
 const POLICIES = {
@@ -102,12 +105,22 @@ const permits = (actions: readonly string[], action: string): boolean =>
 
 const READS = /:(Describe|Get|List)/;
 
-describe("AWS", () => {
-  const table = page("docs/permissions.md").split("## AWS")[1]?.split("\n## ")[0] ?? "";
-  const inTable = [...table.matchAll(/^\|.*\|$/gmu)].flatMap(([row]) =>
+const COPY = {
+  preview: "docs/permissions/vpc-copy-aws-preview.json",
+  up: "docs/permissions/vpc-copy-aws-up.json",
+} as const;
+
+const section = (title: string): string =>
+  page("docs/permissions.md").split(`## ${title}`)[1]?.split("\n## ")[0] ?? "";
+const tabled = (text: string): string[] =>
+  [...text.matchAll(/^\|.*\|$/gmu)].flatMap(([row]) =>
     [...row.matchAll(/`([a-z0-9]+:[A-Z]\w+)`/gu)].map(([, action = ""]) => action),
   );
 
+const table = section("AWS") + section("Copy mode");
+const inTable = tabled(table);
+
+describe("AWS", () => {
   test("every call that the commands make is allowed, and those that read to previews too", () => {
     const files = readdirSync(path.join(ROOT, "cluster/aws"), { recursive: true, encoding: "utf8" });
     const calls = files
@@ -118,9 +131,18 @@ describe("AWS", () => {
         ),
       );
     expect(calls.length).toBeGreaterThan(10);
-    expect(calls.filter((call) => !permits(actionsOf(POLICIES.up), call))).toEqual([]);
+    const denied = (file: string, needed: string[]) =>
+      [...new Set(needed)].filter((call) => !permits(actionsOf(file), call)).sort();
+    // Only copy mode and its `make adopt` make these calls.
+    expect(denied(POLICIES.up, calls)).toEqual([
+      "elasticloadbalancing:DeregisterInstancesFromLoadBalancer",
+      "route53:ListHostedZones",
+    ]);
     const reads = calls.filter((call) => READS.test(call));
-    expect(reads.filter((call) => !permits(actionsOf(POLICIES.preview), call))).toEqual([]);
+    expect(denied(POLICIES.preview, reads)).toEqual(["route53:ListHostedZones"]);
+    // Copy mode manages no role, and only `make adopt` searches for zones.
+    expect(denied(COPY.preview, reads).filter((call) => !call.startsWith("iam:"))).toEqual([]);
+    expect(denied(COPY.up, calls).filter((call) => !/^iam:|HostedZone/u.test(call))).toEqual([]);
     expect(calls.filter((call) => !READS.test(call) && !inTable.includes(call))).toEqual([]);
   });
 
@@ -130,12 +152,12 @@ describe("AWS", () => {
     ].map(([, type = "", module = ""]) => `${module}.${type}`);
     expect(types.length).toBeGreaterThan(20);
     const rows = [...table.matchAll(/^\| `([a-z0-9]+\.\w+)` +\|/gmu)].map(([, type]) => type);
-    expect(rows.sort()).toEqual(types.sort());
+    expect([...new Set(rows)].sort()).toEqual(types.sort());
   });
 
   test("what is allowed besides reading is what the table says", () => {
     const allowed = actionsOf(POLICIES.up).filter((action) => !READS.test(action));
-    expect(allowed.sort()).toEqual([...new Set(inTable)].sort());
+    expect(allowed.sort()).toEqual([...new Set(tabled(section("AWS")))].sort());
   });
 
   test("an instance may leave target groups that a controller has tagged in its own way", () => {
@@ -146,7 +168,9 @@ describe("AWS", () => {
   });
 
   test("previews may only read", () => {
-    expect(actionsOf(POLICIES.preview).filter((action) => !READS.test(action))).toEqual([]);
+    expect(
+      [POLICIES.preview, COPY.preview].flatMap(actionsOf).filter((action) => !READS.test(action)),
+    ).toEqual([]);
   });
 
   test.each(Object.values(POLICIES))(
@@ -169,4 +193,54 @@ describe("AWS", () => {
       expect(page(file).replaceAll(/\s/gu, "").length).toBeLessThanOrEqual(6_144);
     },
   );
+});
+
+describe("copy mode", () => {
+  const Example = z.object({ config: z.object({ "cluster-migration:vpc": CopyConfig }) });
+  const config = Example.parse(parse(page("Pulumi.kops-example.yaml"))).config["cluster-migration:vpc"];
+
+  test("the policy and the tables agree", () => {
+    const allowed = actionsOf(COPY.up).filter((action) => !READS.test(action));
+    expect(inTable).toEqual(expect.arrayContaining(allowed));
+    expect(allowed).toEqual(expect.arrayContaining(tabled(section("Copy mode"))));
+  });
+
+  test("the policy names the example's resources, and fits into a managed policy", () => {
+    const { old, pools, ingresses } = config;
+    const names = [
+      old.id,
+      ...old.routeTables,
+      ...old.securityGroups,
+      config.new.name,
+      ...pools.map(({ from }) => from),
+      ...ingresses.map(({ loadBalancer }) => loadBalancer),
+    ];
+    expect(names.filter((name) => !page(COPY.up).includes(name))).toEqual([]);
+    expect(page(COPY.up).replaceAll(/\s/gu, "").length).toBeLessThanOrEqual(6_144);
+  });
+
+  test("the cluster's tag, which the owner's resources may have, is not enough to delete anything", () => {
+    const broad = statementsOf(COPY.up).filter(
+      ({ Resource, Condition = {} }) => Resource === "*" && Object.keys(Condition).length < 2,
+    );
+    expect(
+      broad
+        .flatMap(({ Action }) => Action)
+        .filter((action) => /:(Delete|Release|Revoke|Terminate)/u.test(action)),
+    ).toEqual([]);
+  });
+
+  test("only the new Services can be changed", () => {
+    const writable = rulesOf("docs/permissions/vpc-copy-up.yaml").flatMap(({ namespace, rules }) =>
+      rules
+        .filter(
+          ({ resources, verbs }) =>
+            resources.includes("services") && verbs.some((verb) => !["get", "list", "watch"].includes(verb)),
+        )
+        .map(({ resourceNames }) => [namespace, ...resourceNames]),
+    );
+    expect(writable).toEqual(
+      config.ingresses.map(({ namespace, service }) => [namespace, service + config.suffix]),
+    );
+  });
 });
