@@ -5,14 +5,17 @@ export PATH := $(CURDIR)/node_modules/.bin:$(PATH)
 PLAN ?= vpc
 # Of plan vpc: small, or full (24 pools, 72 groups, 200 nodes, 3,000 pods).
 SIZE ?= small
+# $(call option,flag,VARIABLE) is --flag='VALUE' if the variable is on make's command line. Names such as CONFIG and CONTEXT
+# are too common to take from the environment.
+option = $(if $(and $(filter command,$(origin $2)),$(value $2)),--$1='$(subst ','\'',$(value $2))')
 
 .PHONY: help rehearse test test-all test-fast lint format docs bench toolchain check-artefacts recover adopt clean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-16s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
-rehearse: node_modules/.ready ## take a real cluster through a whole plan on this machine (PLAN=vpc, server or upgrade, SIZE=small or full, LAST=baseline or retired to stop early, OUT=out/rehearsal)
-	@node lab/rehearsal/main.ts --plan $(PLAN) --size $(SIZE) $(if $(LAST),--last $(LAST)) $(if $(OUT),--out $(OUT))
+rehearse: node_modules/.ready ## take a real cluster through a whole plan on this machine (PLAN=vpc, server or upgrade, SIZE=small or full, SHAPE=kops, terraform or cluster-api for copy mode, LAST=baseline or retired to stop early, OUT=out/rehearsal)
+	@node lab/rehearsal/main.ts --plan $(PLAN) --size $(SIZE) $(call option,shape,SHAPE) $(if $(LAST),--last $(LAST)) $(if $(OUT),--out $(OUT))
 
 test: node_modules/.ready toolchain ## the quick tests, and each plan once from first stage to last on a lab
 	@vitest run --project fast --project parts --project plans
@@ -45,8 +48,8 @@ check-artefacts: node_modules/.ready ## verify the artefacts of plan upgrade (OU
 recover: node_modules/.ready ## after a killed `pulumi up`: bring the state in line with AWS (STACK=prod)
 	@node commands/recover/main.ts $(if $(STACK),--stack $(STACK))
 
-adopt: node_modules/.ready ## plan vpc: find the ids of existing AWS resources (STACK=prod; WRITE=1 puts them into the config, or into CONFIG=FILE)
-	@node commands/adopt/main.ts $(if $(STACK),--stack $(STACK)) $(if $(filter command,$(origin CONFIG)),--config-file $(CONFIG)) $(if $(WRITE),--write)
+adopt: node_modules/.ready ## plan vpc: write a config from a live cluster (STACK=NAME CONTEXT=NAME; WRITE=1 saves it; also KUBECONFIG, CONFIG, NEW_CIDR, RESOLVER); with a config, list obstacles or find ids
+	@node commands/adopt/main.ts $(if $(STACK),--stack $(STACK)) $(call option,config-file,CONFIG) $(call option,context,CONTEXT) $(call option,new-cidr,NEW_CIDR) $(call option,resolver,RESOLVER) $(if $(filter-out 0,$(WRITE)),--write)
 
 toolchain: node_modules/.ready ## find, download or build the programs for all three plans
 	@node toolchain/cli.ts ensure
