@@ -19,8 +19,9 @@ import {
   ModifyNetworkInterfaceAttributeCommand,
   TerminateInstancesCommand,
 } from "@aws-sdk/client-ec2";
+import { classicId } from "./classic.ts";
 import type { MotoClients } from "./endpoint/clients.ts";
-import { instanceProfileExists } from "./endpoint/reads/iam.ts";
+import { profileRoles } from "./endpoint/reads/iam.ts";
 import type { TemplateFact } from "./endpoint/reader.ts";
 import { readTemplate } from "./endpoint/reads/instances.ts";
 import { clearAway, readLaunched } from "./launched.ts";
@@ -83,7 +84,7 @@ export class MotoFleet implements Fleet {
     const instances = (there.Instances ?? []).filter((one) => one.ProtectedFromScaleIn === true);
     return {
       subnetIds: subnetsOf(there),
-      targetGroupArns: there.TargetGroupARNs ?? [],
+      targetGroupArns: [...(there.TargetGroupARNs ?? []), ...(there.LoadBalancerNames ?? []).map(classicId)],
       suspended: new Set((there.SuspendedProcesses ?? []).flatMap((one) => one.ProcessName ?? [])),
       terminationPolicies: there.TerminationPolicies ?? ["Default"],
       protectedFromScaleIn: new Set(instances.flatMap((one) => one.InstanceId ?? [])),
@@ -120,6 +121,8 @@ export class MotoFleet implements Fleet {
         const version = Number(listed?.LaunchTemplate?.Version);
         return {
           ...(type === undefined ? each : await this.#retype(each, type)),
+          tags: await this.#retag(each, before),
+          roles: template?.roles ?? [],
           templateVersion: Number.isNaN(version) ? 0 : version,
           protectedFromScaleIn: listed?.ProtectedFromScaleIn ?? false,
         };
@@ -168,7 +171,7 @@ export class MotoFleet implements Fleet {
   }
 
   /** A template or a profile that a group needs can be deleted at any time: what fails is its next launch. */
-  async #mayLaunch(group: AutoScalingGroup): Promise<TemplateFact | undefined> {
+  async #mayLaunch(group: AutoScalingGroup): Promise<(TemplateFact & { roles: string[] }) | undefined> {
     const which =
       group.LaunchTemplate ?? group.MixedInstancesPolicy?.LaunchTemplate?.LaunchTemplateSpecification;
     const id = which?.LaunchTemplateId;
@@ -176,15 +179,26 @@ export class MotoFleet implements Fleet {
     const template = await readTemplate(this.#clients.ec2, { id, version: which?.Version });
     if (template === undefined) throw new CannotLaunch(`its launch template ${id} does not exist`);
     const profile = template.instanceProfile;
-    if (profile !== null && !(await instanceProfileExists(this.#clients.iam, profile)))
-      throw new CannotLaunch(`the instance profile ${profile} does not exist`);
-    return template;
+    if (profile === null) return { ...template, roles: [] };
+    const roles = await profileRoles(this.#clients.iam, profile);
+    if (roles === undefined) throw new CannotLaunch(`the instance profile ${profile} does not exist`);
+    return { ...template, roles };
   }
 
-  /** moto takes the security groups of the template's default version, whichever the group names. */
+  /** A group's tag wins over the template's (Auto Scaling User Guide, "Tag lifecycle"). In moto it loses. */
+  async #retag({ id, tags = {} }: Launched, group: AutoScalingGroup): Promise<Record<string, string>> {
+    const Tags = (group.Tags ?? []).flatMap(({ Key = "", Value = "", PropagateAtLaunch }) =>
+      PropagateAtLaunch === true && tags[Key] !== Value ? [{ Key, Value }] : [],
+    );
+    if (Tags.length > 0) await this.#clients.ec2.send(new CreateTagsCommand({ Resources: [id], Tags }));
+    return { ...tags, ...Object.fromEntries(Tags.map(({ Key, Value }) => [Key, Value])) };
+  }
+
+  /** moto takes the security groups of the template's default version, whichever the group names, and none from interfaces. */
   async #regroup(ids: readonly string[], { id, securityGroupIds }: TemplateFact): Promise<void> {
     const { ec2 } = this.#clients;
-    const taken = (await readTemplate(ec2, { id }))?.securityGroupIds ?? [];
+    const byDefault = await readTemplate(ec2, { id });
+    const taken = byDefault?.onInterface === false ? byDefault.securityGroupIds : [];
     if (ids.length === 0 || securityGroupIds.join() === taken.join()) return;
     const Groups = [...securityGroupIds];
     for (const InstanceId of ids) await ec2.send(new ModifyInstanceAttributeCommand({ InstanceId, Groups }));

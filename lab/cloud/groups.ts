@@ -8,6 +8,7 @@
 import type { Groups } from "./endpoint/moto-reader.ts";
 import type { AutoScalingGroupFact } from "./endpoint/reader.ts";
 import { CannotLaunch, type Fleet } from "./fleet.ts";
+import { Hooks } from "./hooks.ts";
 import type { Instances } from "./instances.ts";
 import { moveToBalance, spread, victims, type Candidate } from "./placement.ts";
 import type { World } from "./world.ts";
@@ -41,6 +42,7 @@ export interface Group {
   targetGroupArns: readonly string[];
   suspended: ReadonlySet<string>;
   terminationPolicies: readonly string[];
+  readonly hooks: Hooks;
   readonly members: Map<string, Member>;
   /** Why it could not launch when it tried last. */
   trouble: string | undefined;
@@ -103,6 +105,7 @@ export class AutoScaling implements Groups {
       targetGroupArns: [],
       suspended: new Set(),
       terminationPolicies: ["Default"],
+      hooks: new Hooks(),
       members: new Map(),
       trouble: undefined,
     };
@@ -224,8 +227,8 @@ export class AutoScaling implements Groups {
   }
 
   /**
-   * Begins to end an instance: it leaves its target groups, serves on until their deregistration delay is over, and is off
-   * then. Until then it is the group's, in state Terminating.
+   * Begins to end an instance: it leaves its target groups, serves on until their deregistration delay is over and its hooks
+   * are done, and is off then. Until then it is the group's, in state Terminating.
    */
   async end(group: Group, id: string): Promise<void> {
     const member = group.members.get(id);
@@ -237,10 +240,12 @@ export class AutoScaling implements Groups {
     instances.draining(id);
     const wait = until === undefined ? 0 : Math.max(0, until - Date.now());
     world.later(wait + 1, () => {
-      exclusive(async () => {
-        // Someone else may have ended it meanwhile.
-        if (group.members.delete(id)) await this.#off([id]);
-      }).catch(failed);
+      group.hooks.hold(id, world, () => {
+        exclusive(async () => {
+          // Someone else may have ended it meanwhile.
+          if (group.members.delete(id)) await this.#off([id]);
+        }).catch(failed);
+      });
     });
   }
 

@@ -7,6 +7,7 @@ import { dirname, resolve } from "node:path";
 import { LabError, messageOf } from "../cluster/errors.ts";
 import { loadLab } from "../cluster/index.ts";
 import { layoutOf } from "../cluster/layout.ts";
+import { importCertificate, type Certificate } from "./certificates.ts";
 import { CREDENTIALS, motoClients } from "./endpoint/clients.ts";
 import type { Faults } from "./endpoint/faults.ts";
 import { CallLog } from "./endpoint/log.ts";
@@ -14,8 +15,9 @@ import { STACK_KEY, type StackCall } from "./endpoint/stack-calls.ts";
 import { motoReader } from "./endpoint/moto-reader.ts";
 import { startEndpoint } from "./endpoint/server.ts";
 import { MotoFleet } from "./fleet.ts";
+import { foreignZone, type ForeignZone } from "./foreign-zone.ts";
 import { AutoScaling } from "./groups.ts";
-import { Instances, type InstanceDelays, type MachinePrograms } from "./instances.ts";
+import { Instances, type Admission, type InstanceDelays, type MachinePrograms } from "./instances.ts";
 import { Kubernetes } from "./kubernetes.ts";
 import { startMoto } from "./moto.ts";
 import { refreshBalancers, refreshRecords } from "./refresh.ts";
@@ -68,6 +70,11 @@ export interface Cloud {
   attach(dataPlane: DataPlaneView): void;
   /** They run on instances that boot from now on. */
   run(programs: MachinePrograms): void;
+  /** It decides about instances that boot from now on. */
+  admit(admission: Admission): void;
+  /** Issues a certificate in ACM that TLS listeners can serve. */
+  certificate(names: readonly string[]): Promise<Certificate>;
+  foreignZone(apex: string): ForeignZone;
   stop(): Promise<void>;
 }
 
@@ -190,6 +197,11 @@ export async function startCloud(options: CloudOptions): Promise<Cloud> {
       run: (programs) => {
         instances.programs = programs;
       },
+      admit: (admission) => {
+        instances.admission = admission;
+      },
+      certificate: (names) => importCertificate(names, { dir: options.dir, motoUrl: moto.url, world }),
+      foreignZone: (apex) => foreignZone(world, apex),
       stop,
     };
   } catch (error) {

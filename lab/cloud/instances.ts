@@ -35,6 +35,11 @@ export interface MachinePrograms {
   off(id: string): Promise<void>;
 }
 
+/** Decides whether an instance may join the cluster, and which further labels its Node gets. */
+export type Admission = (
+  machine: Launched,
+) => { readonly refused: string } | { readonly labels: Readonly<Record<string, string>> };
+
 export interface InstanceDelays {
   /** From launch until the Node is there, drawn between the two. Of the lab: not scaled. */
   readonly bootSeconds: readonly [number, number];
@@ -53,6 +58,7 @@ export class Instances {
   readonly #progress: (line: string) => void;
   /** Of machines that have any. */
   programs: MachinePrograms | undefined;
+  admission: Admission = () => ({ labels: {} });
 
   constructor(
     world: World,
@@ -66,10 +72,11 @@ export class Instances {
     this.#progress = progress;
   }
 
-  /** An instance that is up. One of a group joins the cluster after its boot; one started by itself does not. */
+  /** An instance is up. It joins the cluster after its boot if it is in a group, or if its user data labels a Node. */
   launched(launched: Launched): void {
     const { userData: _, ...facts } = launched;
-    const joins = launched.group !== null && this.#kubernetes !== undefined;
+    const hasKubelet = launched.group !== null || launched.userData.includes("--node-labels");
+    const joins = hasKubelet && this.#kubernetes !== undefined;
     const state = joins ? "pending" : "running";
     this.#world.putInstance({ ...facts, state, since: Date.now(), node: null });
     if (joins) {
@@ -87,12 +94,18 @@ export class Instances {
       this.#progress(`the kubelet of ${launched.id} does not start: unknown labels ${refused.join(", ")}`);
       return;
     }
+    const verdict = this.admission(launched);
+    if ("refused" in verdict) {
+      this.#progress(`${launched.id} does not join the cluster: ${verdict.refused}`);
+      return;
+    }
     // Before the Node, which needs an API server: this machine may be the one that brings it back.
     this.programs?.booted(launched);
     const node = nodeOf(
       launched,
       kubernetes.kubeletVersion,
       await kubernetes.resourcesOf(launched.instanceType),
+      verdict.labels,
     );
     await kubernetes.insist(`make the Node of ${launched.id}`, () => kubernetes.createNode(node));
     const now = this.#world.instance(launched.id);

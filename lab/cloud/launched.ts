@@ -1,4 +1,5 @@
 /** Instances as moto launches them and leaves them behind. */
+import { gunzipSync } from "node:zlib";
 import {
   DeleteNetworkInterfaceCommand,
   DescribeInstanceAttributeCommand,
@@ -10,6 +11,16 @@ import {
 } from "@aws-sdk/client-ec2";
 import { privateName } from "./endpoint/private-names.ts";
 import type { Launched } from "./node.ts";
+
+/** cloud-init unpacks gzip, and takes anything else as it is. */
+function scriptOf(base64: string): string {
+  const bytes = Buffer.from(base64, "base64");
+  try {
+    return gunzipSync(bytes).toString("utf8");
+  } catch {
+    return bytes.toString("utf8");
+  }
+}
 
 /** @param ids of one launch: they share their user data */
 export async function readLaunched(
@@ -23,7 +34,7 @@ export async function readLaunched(
   const attribute = await client.send(
     new DescribeInstanceAttributeCommand({ InstanceId: first, Attribute: "userData" }),
   );
-  const userData = Buffer.from(attribute.UserData?.Value ?? "", "base64").toString("utf8");
+  const userData = scriptOf(attribute.UserData?.Value ?? "");
   const found: Launched[] = [];
   for await (const page of paginateDescribeInstances({ client }, { InstanceIds: [...ids] })) {
     for (const one of (page.Reservations ?? []).flatMap((each) => each.Instances ?? [])) {
@@ -37,6 +48,7 @@ export async function readLaunched(
         privateIp: one.PrivateIpAddress ?? "",
         privateDnsName: privateName(one.PrivateDnsName ?? "", region),
         userData,
+        tags: Object.fromEntries((one.Tags ?? []).map(({ Key = "", Value = "" }) => [Key, Value])),
       });
     }
   }

@@ -14,6 +14,9 @@ export interface Launched {
   readonly privateDnsName: string;
   /** Decoded; empty when there is none. */
   readonly userData: string;
+  readonly tags?: Readonly<Record<string, string>>;
+  /** The roles of its instance profile. */
+  readonly roles?: readonly string[];
 }
 
 export interface NodeResources {
@@ -54,7 +57,12 @@ export function kubeletFlags(userData: string): KubeletFlags {
 /** AWS's own numbers depend on the network plugin; kubelet's default is 110. */
 const PODS = "110";
 
-export function nodeOf(launched: Launched, kubeletVersion: string, resources: NodeResources): Json {
+export function nodeOf(
+  launched: Launched,
+  kubeletVersion: string,
+  resources: NodeResources,
+  moreLabels: KubeletFlags["labels"] = {},
+): Json {
   const { labels, taints } = kubeletFlags(launched.userData);
   const name = launched.privateDnsName;
   const amounts = {
@@ -76,6 +84,7 @@ export function nodeOf(launched: Launched, kubeletVersion: string, resources: No
         "topology.kubernetes.io/region": launched.zone.slice(0, -1),
         "topology.kubernetes.io/zone": launched.zone,
         ...labels,
+        ...moreLabels,
         [KUBELET_LABEL]: "running",
       },
       annotations: { [KUBELET_VERSION_ANNOTATION]: kubeletVersion },

@@ -6,7 +6,7 @@ import type { MotoClients } from "./endpoint/clients.ts";
 import { recordName, zoneIdOf } from "./endpoint/names.ts";
 import { readListeners } from "./endpoint/reads/balancing.ts";
 import { recordSets } from "./endpoint/reads/records.ts";
-import type { LabHealthCheck, LabLoadBalancer, LabRecord, LabZone } from "./view.ts";
+import type { LabHealthCheck, LabListener, LabLoadBalancer, LabRecord, LabZone } from "./view.ts";
 import type { TargetGroupSettings, World } from "./world.ts";
 
 type Attributes = ReadonlyMap<string, string>;
@@ -55,7 +55,19 @@ async function targetGroupsOf(client: elb.ElasticLoadBalancingV2Client): Promise
   return found;
 }
 
-async function loadBalancersOf({ elb: client, ec2 }: MotoClients): Promise<LabLoadBalancer[]> {
+async function withCertificates(
+  client: elb.ElasticLoadBalancingV2Client,
+  world: World,
+  listener: LabListener,
+): Promise<LabListener> {
+  if (listener.protocol !== "TLS") return listener;
+  const { Certificates = [] } = await client.send(
+    new elb.DescribeListenerCertificatesCommand({ ListenerArn: listener.arn }),
+  );
+  return { ...listener, certificates: world.keyPairs(Certificates.map((one) => one.CertificateArn)) };
+}
+
+async function loadBalancersOf({ elb: client, ec2 }: MotoClients, world: World): Promise<LabLoadBalancer[]> {
   const ranges = new Map<string, string>();
   for await (const page of paginateDescribeSubnets({ client: ec2 }, {})) {
     for (const one of page.Subnets ?? []) ranges.set(one.SubnetId ?? "", one.CidrBlock ?? "");
@@ -82,7 +94,7 @@ async function loadBalancersOf({ elb: client, ec2 }: MotoClients): Promise<LabLo
         })),
         crossZone: mapOf(attributes.Attributes).get("load_balancing.cross_zone.enabled") === "true",
         securityGroups: one.SecurityGroups ?? [],
-        listeners,
+        listeners: await Promise.all(listeners.map((each) => withCertificates(client, world, each))),
       });
     }
   }
@@ -91,7 +103,7 @@ async function loadBalancersOf({ elb: client, ec2 }: MotoClients): Promise<LabLo
 
 export async function refreshBalancers(clients: MotoClients, world: World): Promise<void> {
   const [loadBalancers, targetGroups] = await Promise.all([
-    loadBalancersOf(clients),
+    loadBalancersOf(clients, world),
     targetGroupsOf(clients.elb),
   ]);
   world.putBalancers(loadBalancers, targetGroups);

@@ -72,12 +72,22 @@ export interface LabTargetGroup {
   readonly draining: readonly DrainingTarget[];
 }
 
+/** In PEM. */
+export interface KeyPair {
+  readonly cert: string;
+  readonly key: string;
+}
+
 export interface LabListener {
   readonly arn: string;
   readonly port: number;
   readonly protocol: string;
   /** Of its default action; empty: it forwards nowhere. */
   readonly targetGroupArns: readonly string[];
+  /** A Classic Load Balancer sets the instances' port for each listener. */
+  readonly instancePort?: number;
+  /** Set if the listener terminates TLS. The first one is the default. */
+  readonly certificates?: readonly KeyPair[];
 }
 
 export interface LabLoadBalancer {
@@ -85,7 +95,7 @@ export interface LabLoadBalancer {
   readonly name: string;
   readonly dnsName: string;
   readonly vpcId: string;
-  readonly type: "network" | "application";
+  readonly type: "network" | "application" | "classic";
   readonly scheme: "internal" | "internet-facing";
   /** Its subnets, with their range: the data plane takes the load balancer's address there from the range's end. */
   readonly zones: readonly { readonly zone: string; readonly subnetId: string; readonly cidr: string }[];
@@ -112,6 +122,8 @@ export interface LabZone {
   readonly id: string;
   /** Apex, lower case, without a final dot. */
   readonly name: string;
+  /** Another provider hosts it. */
+  readonly foreign?: boolean;
 }
 
 export type Changed = "instances" | "targets" | "loadBalancers" | "records";
@@ -146,6 +158,8 @@ export interface LabFlows {
   readonly active: number;
   /** Connections opened since `flows` was asked before. */
   readonly new: number;
+  /** Instances in service; only for a Classic Load Balancer that has any registered. */
+  readonly healthy?: number;
 }
 
 /** What the data plane knows better than anyone: the cloud answers DescribeTargetHealth and CloudWatch from it. */
@@ -159,3 +173,6 @@ export function loopbackOf(address: string): string | undefined {
   const parts = /^10\.(\d{1,3}\.\d{1,3}\.\d{1,3})$/u.exec(address);
   return parts?.[1] === undefined ? undefined : `127.${parts[1]}`;
 }
+
+/** The port on which a load balancer listens in the lab. Ports below 1024 would need root, so 443 becomes 10443. */
+export const labPort = (port: number): number => (port < 1024 ? port + 10_000 : port);

@@ -3,6 +3,7 @@ import type {
   Changed,
   CloudView,
   DrainingTarget,
+  KeyPair,
   LabInstance,
   LabLoadBalancer,
   LabRecord,
@@ -25,6 +26,14 @@ interface Registrations {
 export class World implements CloudView {
   readonly region: string;
   readonly factor: number;
+  /** The certificates that the lab has issued, by ARN. */
+  readonly certificates = new Map<string, KeyPair>();
+  readonly #foreignZones = new Map<string, LabZone>();
+  readonly #foreignRecords = new Map<string, LabRecord>();
+  readonly #byApi = new Map<
+    string,
+    { loadBalancers: readonly LabLoadBalancer[]; targetGroups: readonly TargetGroupSettings[] }
+  >();
   readonly #instances = new Map<string, LabInstance>();
   readonly #registrations = new Map<string, Registrations>();
   readonly #listeners = new Set<(what: Changed) => void>();
@@ -63,11 +72,15 @@ export class World implements CloudView {
   }
 
   zones(): readonly LabZone[] {
-    return this.#zones;
+    return [...this.#zones, ...this.#foreignZones.values()];
   }
 
   records(): readonly LabRecord[] {
-    return this.#records;
+    return [...this.#records, ...this.#foreignRecords.values()];
+  }
+
+  keyPairs(arns: readonly (string | undefined)[]): KeyPair[] {
+    return arns.flatMap((arn) => this.certificates.get(arn ?? "") ?? []);
   }
 
   onChange(listener: (what: Changed) => void): () => void {
@@ -100,10 +113,12 @@ export class World implements CloudView {
   putBalancers(
     loadBalancers: readonly LabLoadBalancer[],
     targetGroups: readonly TargetGroupSettings[],
+    api: "v2" | "classic" = "v2",
   ): void {
-    this.#loadBalancers = loadBalancers;
-    this.#targetGroups = targetGroups;
-    const arns = new Set(targetGroups.map((one) => one.arn));
+    const all = [...this.#byApi.set(api, { loadBalancers, targetGroups }).values()];
+    this.#loadBalancers = all.flatMap((one) => one.loadBalancers);
+    this.#targetGroups = all.flatMap((one) => one.targetGroups);
+    const arns = new Set(this.#targetGroups.map((one) => one.arn));
     for (const arn of this.#registrations.keys()) if (!arns.has(arn)) this.#registrations.delete(arn);
     this.#tell("loadBalancers");
     this.#tell("targets");
@@ -112,6 +127,12 @@ export class World implements CloudView {
   putRecords(zones: readonly LabZone[], records: readonly LabRecord[]): void {
     this.#zones = zones;
     this.#records = records;
+    this.#tell("records");
+  }
+
+  putForeign(zone: LabZone, record: LabRecord): void {
+    this.#foreignZones.set(zone.id, zone);
+    this.#foreignRecords.set(record.name, record);
     this.#tell("records");
   }
 

@@ -1,6 +1,7 @@
 /** Load balancers: in each zone an address, on it a listener for each of the balancer's, which relays to a target. */
 import type { Socket } from "node:net";
 import {
+  labPort,
   loopbackOf,
   type CloudView,
   type LabFlows,
@@ -12,6 +13,7 @@ import { freeAddress } from "./addresses.ts";
 import { relay } from "./relay.ts";
 import { Listener, Sockets } from "./sockets.ts";
 import type { TargetGroups } from "./targets.ts";
+import { relayTls } from "./tls.ts";
 
 export interface BalancerAddress {
   readonly zone: string;
@@ -53,7 +55,7 @@ export class Balancers {
   readonly #failed: (error: LabError) => void;
   /** By ARN. */
   readonly #balancers = new Map<string, Balancer>();
-  /** ARNs of those of another type, told once. */
+  /** Application Load Balancers that got a connection. Each is reported once. */
   readonly #refused = new Set<string>();
 
   /** `failed` is told what could not be opened, and which balancers the lab cannot play. */
@@ -66,11 +68,7 @@ export class Balancers {
 
   /** After any change of the cloud. */
   sync(): void {
-    const wanted = new Map<string, LabLoadBalancer>();
-    for (const spec of this.#cloud.loadBalancers()) {
-      if (spec.type === "network") wanted.set(spec.arn, spec);
-      else this.#refuse(spec);
-    }
+    const wanted = new Map(this.#cloud.loadBalancers().map((spec) => [spec.arn, spec]));
     for (const [arn, balancer] of this.#balancers) {
       if (wanted.has(arn)) continue;
       balancer.end();
@@ -108,7 +106,9 @@ export class Balancers {
    * is no such zone (ELB User Guide, "Target group health", DNS failover). `<zone>.<DNS name>` is that zone's alone.
    * Undefined for a name of no balancer.
    */
-  answer(name: string): readonly string[] | undefined {
+  answer(asked: string): readonly string[] | undefined {
+    // The Route 53 console adds this prefix to the target of an alias.
+    const name = asked.replace(/^dualstack\./u, "");
     for (const balancer of this.#balancers.values()) {
       const dnsName = balancer.spec.dnsName.toLowerCase();
       if (name !== dnsName && !name.endsWith(`.${dnsName}`)) continue;
@@ -129,7 +129,15 @@ export class Balancers {
     return [...this.#balancers].map(([loadBalancer, balancer]) => {
       const opened = balancer.opened - balancer.openedBefore;
       balancer.openedBefore = balancer.opened;
-      return { loadBalancer, active: balancer.flows.size, new: opened };
+      // Only a Classic Load Balancer has a target group with its own id.
+      const instances = this.#groups.get(loadBalancer)?.targets() ?? [];
+      const healthy = instances.filter((one) => one.isHealthy).length;
+      return {
+        loadBalancer,
+        active: balancer.flows.size,
+        new: opened,
+        ...(instances.length > 0 && { healthy }),
+      };
     });
   }
 
@@ -151,7 +159,9 @@ export class Balancers {
     if (this.#refused.has(arn)) return;
     this.#refused.add(arn);
     this.#failed(
-      new LabError(`load balancer ${name} is of type ${type}; the lab plays network load balancers only`),
+      new LabError(
+        `load balancer ${name} is of type ${type}; the lab plays network and classic load balancers only`,
+      ),
     );
   }
 
@@ -214,7 +224,7 @@ export class Balancers {
       const listener = new Listener({
         what: `load balancer ${balancer.name}`,
         host: address.host,
-        port,
+        port: labPort(port),
         accept: (client) => {
           this.#accept(balancer, address.zone, port, client);
         },
@@ -226,13 +236,19 @@ export class Balancers {
   }
 
   #accept(balancer: Balancer, zone: string, port: number, client: Socket): void {
+    if (balancer.spec.type === "application") {
+      this.#refuse(balancer.spec);
+      client.resetAndDestroy();
+      return;
+    }
     balancer.opened += 1;
     balancer.flows.add(client);
-    const arns = balancer.listenerAt(port)?.targetGroupArns ?? [];
+    const { targetGroupArns: arns = [], instancePort, certificates } = balancer.listenerAt(port) ?? {};
     const arn = arns[Math.floor(Math.random() * arns.length)];
     const group = arn === undefined ? undefined : this.#groups.get(arn);
     const target = group?.pick(balancer.spec.crossZone ? null : zone);
-    const host = target?.host;
+    // A Classic Load Balancer does not fail open.
+    const host = balancer.spec.type === "classic" && target?.isHealthy !== true ? undefined : target?.host;
     if (target === null || target === undefined || host === undefined) {
       client.on("error", () => {
         // It is reset anyway.
@@ -241,6 +257,8 @@ export class Balancers {
       return;
     }
     target.flows.add(client);
-    relay(client, { host, port: target.port });
+    const to = { host, port: instancePort ?? target.port };
+    if (certificates === undefined) relay(client, to);
+    else relayTls(client, to, certificates);
   }
 }

@@ -20,6 +20,11 @@ export function joinBoth(client: Socket, server: Socket): void {
 
 function join(from: Socket, to: Socket): void {
   from.pipe(to);
+  passReset(from, to);
+}
+
+/** Resets `to` if `from` closes without an orderly end. */
+export function passReset(from: Socket, to: Socket): void {
   from.on("error", () => {
     // `close` follows.
   });

@@ -1,12 +1,11 @@
 /** Three ways in which clients use connections. Each resolves names for itself, as processes on different machines do. */
 import { Agent } from "node:http";
+import { Agent as TlsAgent } from "node:https";
 import { exchange, RequestFailed, whenLate, type Answered } from "./exchange.ts";
-import type { Failure } from "./record.ts";
+import type { Failure, Site } from "./record.ts";
 import { DnsError, type Resolved, type Resolver } from "./resolver.ts";
 
-export interface Target {
-  readonly name: string;
-  readonly port: number;
+export interface Target extends Site {
   readonly path: string;
   readonly limitMs: number;
 }
@@ -30,6 +29,9 @@ interface Place {
   readonly address: string;
   readonly balancer: string;
 }
+
+const agentFor = ({ ca }: Site): Agent =>
+  new (ca === undefined ? Agent : TlsAgent)({ keepAlive: true, maxFreeSockets: 1 });
 
 /** A connection for each request. */
 export class FreshConnections implements Sender {
@@ -66,13 +68,14 @@ export class KeptConnection implements Sender {
   readonly #resolver: Resolver;
   readonly #target: Target;
   readonly #follows: boolean;
-  #agent = new Agent({ keepAlive: true, maxFreeSockets: 1 });
+  #agent: Agent;
   #place: Place | null = null;
 
   constructor(resolver: Resolver, target: Target, options: { readonly follows: boolean }) {
     this.#resolver = resolver;
     this.#target = target;
     this.#follows = options.follows;
+    this.#agent = agentFor(target);
   }
 
   async send(): Promise<Outcome> {
@@ -119,7 +122,7 @@ export class KeptConnection implements Sender {
     const left = this.#agent;
     left.maxFreeSockets = 0;
     for (const socket of Object.values(left.freeSockets).flat()) socket?.destroy();
-    this.#agent = new Agent({ keepAlive: true, maxFreeSockets: 1 });
+    this.#agent = agentFor(this.#target);
     this.#place = null;
   }
 }

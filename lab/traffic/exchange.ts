@@ -1,5 +1,7 @@
 /** One GET request over HTTP/1.1, and exactly how it failed. */
 import { request as httpRequest, type Agent, type IncomingMessage } from "node:http";
+import { request as httpsRequest } from "node:https";
+import { labPort } from "../cloud/view.ts";
 import type { Failure, Phase } from "./record.ts";
 
 export interface Exchange {
@@ -7,6 +9,8 @@ export interface Exchange {
   readonly port: number;
   /** The name that was asked for: header `Host`. */
   readonly name: string;
+  /** Set for HTTPS. */
+  readonly ca?: string | undefined;
   readonly path: string;
   /** False: a connection for this request alone, and the server is told so. */
   readonly agent: Agent | false;
@@ -39,9 +43,11 @@ export function exchange(options: Exchange): Promise<Answered> {
     let phase: "connect" | "reset" = "connect";
     let late = false;
     let readBefore = 0;
-    const request = httpRequest({
+    const { ca, name } = options;
+    const request = (ca === undefined ? httpRequest : httpsRequest)({
+      ...(ca !== undefined && { ca, servername: name }),
       host: options.address,
-      port: options.port,
+      port: labPort(options.port),
       path: options.path,
       agent: options.agent,
       headers: { host: `${options.name}:${options.port}`, accept: "application/json" },

@@ -7,15 +7,17 @@ import { mkdir } from "node:fs/promises";
 import path from "node:path";
 import { LabError } from "../cluster/errors.ts";
 import type { FromClient, Job, ToClient } from "./protocol.ts";
+import { urlOf, type Site } from "./record.ts";
 import { Timeline, type TrafficData } from "./timeline.ts";
 
-export type { RequestRecord } from "./record.ts";
+export type { RequestRecord, Site } from "./record.ts";
 export type { TrafficData } from "./timeline.ts";
 
-export interface TrafficOptions {
-  /** What is asked for, e.g. `shop.apps.example.com`. */
-  readonly name: string;
-  readonly port: number;
+export interface TrafficOptions extends Site {
+  /** Further sites. All sites share the rate and the held connections. */
+  readonly more?: readonly Site[];
+  /** Names the load balancer at an address for the summary, because an alias record does not reveal it. */
+  readonly balancerAt?: (host: string) => string | undefined;
   /** `host:port` of the DNS server, the host an IPv4 address. */
   readonly dns: string;
   /** Gets a line of JSON for each request. */
@@ -78,6 +80,8 @@ export async function startTraffic(options: TrafficOptions): Promise<Traffic> {
   await traffic.begin({
     name: settings.name,
     port: settings.port,
+    ca: settings.ca,
+    more: settings.more ?? [],
     path: settings.path,
     limitMs: settings.limitSeconds * 1000,
     dns: settings.dns,
@@ -170,9 +174,9 @@ class RunningTraffic implements Traffic {
   }
 
   summary(): TrafficData {
-    const { name, port, rate, limitSeconds } = this.#settings;
+    const { more = [], rate, limitSeconds } = this.#settings;
     return this.#timeline.data({
-      target: `http://${name}:${port}`,
+      target: [this.#settings, ...more].map(urlOf).join(", "),
       rate,
       limitSeconds,
       worstPauseMs: Math.round(this.#pauseMs),
@@ -199,7 +203,10 @@ class RunningTraffic implements Traffic {
   #take(message: FromClient): void {
     if (message.kind === "records") {
       this.#pauseMs = message.pauseMs;
-      for (const record of message.records) this.#timeline.add(record);
+      for (const record of message.records) {
+        const balancer = this.#settings.balancerAt?.(record.address?.split(":")[0] ?? "") ?? record.balancer;
+        this.#timeline.add({ ...record, balancer });
+      }
     } else if (message.kind === "done") {
       this.#end = message.by === "stop" ? "stopped" : "limit";
       if (message.sent !== this.#timeline.sent) {

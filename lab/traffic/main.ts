@@ -6,7 +6,7 @@ import { createWriteStream } from "node:fs";
 import { monitorEventLoopDelay } from "node:perf_hooks";
 import { Client } from "./client.ts";
 import type { FromClient, Job, ToClient } from "./protocol.ts";
-import type { RequestRecord } from "./record.ts";
+import { urlOf, type RequestRecord } from "./record.ts";
 
 const BATCH_MS = 200;
 const PAUSE_RESOLUTION_MS = 10;
@@ -36,15 +36,26 @@ function run(job: Job): void {
     sent += batch.length;
     batch = [];
   };
-  const client = new Client(job, (record) => {
-    batch.push(record);
+  const sites = [job, ...job.more];
+  const clients = sites.map(({ name, port, ca }, index) => {
+    const share = (total: number): number => Math.ceil(Math.max(0, total - index) / sites.length);
+    const held = share(job.held);
+    const rate = (job.rate - job.held) / sites.length + held;
+    const options = { ...job, name, port, ca, held, rate, maxRequests: share(job.maxRequests) };
+    return new Client(options, (record) => {
+      batch.push({
+        ...record,
+        n: sent + batch.length + 1,
+        ...(sites.length > 1 && { target: urlOf(options) }),
+      });
+    });
   });
   const flushing = setInterval(flush, BATCH_MS);
   let ending = false;
   const end = async (by: "stop" | "limit"): Promise<void> => {
     if (ending) return;
     ending = true;
-    await client.stop();
+    await Promise.all(clients.map((client) => client.stop()));
     clearInterval(flushing);
     flush();
     file.end(() => {
@@ -52,11 +63,11 @@ function run(job: Job): void {
     });
   };
   file.once("open", () => {
-    client.start();
+    for (const client of clients) client.start();
     tell({ kind: "started" });
   });
   process.on("message", (message: ToClient) => {
     if (message.kind === "stop") void end("stop");
   });
-  void client.limit.then(() => end("limit"));
+  void Promise.race(clients.map((client) => client.limit)).then(() => end("limit"));
 }

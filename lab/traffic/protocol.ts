@@ -1,8 +1,10 @@
 /** What the rehearsal and its traffic client say to each other. */
 import type { ClientOptions } from "./client.ts";
-import type { RequestRecord } from "./record.ts";
+import type { RequestRecord, Site } from "./record.ts";
 
 export interface Job extends ClientOptions {
+  /** Further sites. All sites share the rate, the held connections and the limit of requests. */
+  readonly more: readonly Site[];
   /** Every record as a line of JSON. */
   readonly file: string;
 }

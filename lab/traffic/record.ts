@@ -15,6 +15,19 @@ export type Mode = (typeof MODES)[number];
 export const PHASES = ["dns", "connect", "reset", "timeout", "status"] as const;
 export type Phase = (typeof PHASES)[number];
 
+/** A name and port that gets requests. */
+export interface Site {
+  /** For example `shop.apps.example.com`. */
+  readonly name: string;
+  /** The listener's port. The client connects to its `labPort`. */
+  readonly port: number;
+  /** If set, requests use HTTPS and trust only this authority (PEM). */
+  readonly ca?: string | undefined;
+}
+
+export const urlOf = ({ name, port, ca }: Site): string =>
+  `${ca === undefined ? "http" : "https"}://${name}:${port}`;
+
 export interface Failure {
   readonly phase: Phase;
   /** `ECONNREFUSED`, `ECONNRESET`, `NXDOMAIN`, `503`; of a timeout what was waited for: `dns`, `connect`, `answer`. */
@@ -28,6 +41,8 @@ export interface RequestRecord {
   readonly at: number;
   readonly ms: number;
   readonly mode: Mode;
+  /** The site's URL, if the client has several sites. */
+  readonly target?: string;
   /** Last name of the CNAME chain: of a name in front of a load balancer, the load balancer's own. Null before DNS answered. */
   readonly balancer: string | null;
   /** Where it was sent to; null before DNS answered. */

@@ -38,6 +38,8 @@ export interface TrafficData extends Counts, Latency {
   readonly rate: number;
   readonly limitSeconds: number;
   readonly byMode: Readonly<Record<Mode, Counts>>;
+  /** By the site's URL, such as `https://example.com:443`. */
+  readonly byTarget: Readonly<Record<string, Counts>>;
   readonly byStage: readonly StageTraffic[];
   /** Failed requests by phase and code, e.g. `connect ECONNREFUSED`. */
   readonly byFailure: Readonly<Record<string, number>>;
@@ -62,6 +64,7 @@ export class Timeline {
   readonly #spans: Span[] = [];
   readonly #stages = new Map<Span | null, Bucket>();
   readonly #modes = new Map<Mode, Bucket>(MODES.map((mode) => [mode, new Bucket()]));
+  readonly #targets = new Map<string | undefined, Bucket>();
   readonly #byFailure = new Map<string, number>();
   readonly #failures: RequestRecord[] = [];
   readonly #all = new Bucket();
@@ -84,6 +87,7 @@ export class Timeline {
       bucketOf(this.#seconds, second),
       bucketOf(this.#stages, span),
       bucketOf(this.#modes, record.mode),
+      bucketOf(this.#targets, record.target),
       this.#all,
     ]) {
       bucket.add(record);
@@ -104,6 +108,9 @@ export class Timeline {
         reused: bucketOf(this.#modes, "reused").counts(),
         held: bucketOf(this.#modes, "held").counts(),
       },
+      byTarget: Object.fromEntries(
+        [...this.#targets].map(([url = about.target, bucket]) => [url, bucket.counts()]),
+      ),
       byStage: this.#byStage(),
       byFailure: Object.fromEntries([...this.#byFailure].sort(([, a], [, b]) => b - a)),
       seconds: this.#everySecond(),

@@ -12,6 +12,7 @@ import {
 } from "../../lab/cloud/endpoint/edits.ts";
 import { motoNames, privateNames } from "../../lab/cloud/endpoint/private-names.ts";
 import type { Group } from "../../lab/cloud/groups.ts";
+import { Hooks } from "../../lab/cloud/hooks.ts";
 
 const member = (id: string, ending: boolean) =>
   [
@@ -35,6 +36,7 @@ const group: Group = {
   targetGroupArns: [],
   suspended: new Set(),
   terminationPolicies: ["OldestInstance"],
+  hooks: new Hooks(),
   members: new Map([member("i-1", false), member("i-2", true)]),
   trouble: undefined,
 };

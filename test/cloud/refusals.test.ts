@@ -10,6 +10,7 @@ import { balancingCases } from "./balancing-cases.ts";
 import type { Case } from "./case.ts";
 import { FACTS, readerOf, REGION } from "./facts.ts";
 import { groupCases } from "./group-cases.ts";
+import { hookCases } from "./hook-cases.ts";
 import { iamCases } from "./iam-cases.ts";
 import { nameCases } from "./name-cases.ts";
 import { networkCases } from "./network-cases.ts";
@@ -27,6 +28,7 @@ const cases: readonly Case[] = [
   ...groupCases,
   ...recordCases,
   ...volumeCases,
+  ...hookCases,
   ...iamCases,
 ];
 

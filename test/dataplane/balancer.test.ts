@@ -321,6 +321,8 @@ describe("a load balancer's name", () => {
 
 it("says what it cannot play", async () => {
   cloud.balancer([], { name: "web", type: "application" });
+  expect(plane.problems()).toEqual([]);
+  await expect(ask(plane.addressesOf("web")[0]?.host ?? LB_A, LISTENER)).rejects.toThrow();
   cloud.balancer([], { name: "odd", zones: [{ zone: A, subnetId: "s", cidr: "192.168.1.0/24" }] });
   await until("told", () => plane.problems().length === 2);
   expect(plane.problems()[0]).toMatch(/load balancer web is of type application/u);

@@ -56,7 +56,7 @@ function editGroup(text: string, group: Group): string {
   const members = ending
     .map(
       (one) =>
-        `<member><InstanceId>${one.id}</InstanceId><InstanceType>${one.instanceType}</InstanceType><AvailabilityZone>${one.zone}</AvailabilityZone><LifecycleState>Terminating</LifecycleState><HealthStatus>Healthy</HealthStatus><ProtectedFromScaleIn>false</ProtectedFromScaleIn></member>`,
+        `<member><InstanceId>${one.id}</InstanceId><InstanceType>${one.instanceType}</InstanceType><AvailabilityZone>${one.zone}</AvailabilityZone><LifecycleState>${group.hooks.stateOf(one.id)}</LifecycleState><HealthStatus>Healthy</HealthStatus><ProtectedFromScaleIn>false</ProtectedFromScaleIn></member>`,
     )
     .join("");
   return edited.replace(
@@ -91,7 +91,7 @@ export function editGroupInstances(text: string, groups: Iterable<Group>, asked:
       .filter((one) => one.ending && (asked.length === 0 || asked.includes(one.id)))
       .map(
         (one) =>
-          `<member><InstanceId>${one.id}</InstanceId><AutoScalingGroupName>${escapeXml(group.name)}</AutoScalingGroupName><AvailabilityZone>${one.zone}</AvailabilityZone><LifecycleState>Terminating</LifecycleState><HealthStatus>HEALTHY</HealthStatus><ProtectedFromScaleIn>false</ProtectedFromScaleIn></member>`,
+          `<member><InstanceId>${one.id}</InstanceId><AutoScalingGroupName>${escapeXml(group.name)}</AutoScalingGroupName><AvailabilityZone>${one.zone}</AvailabilityZone><LifecycleState>${group.hooks.stateOf(one.id)}</LifecycleState><HealthStatus>HEALTHY</HealthStatus><ProtectedFromScaleIn>false</ProtectedFromScaleIn></member>`,
       ),
   );
   if (members.length === 0) return text;

@@ -4,13 +4,28 @@
  * factor.
  *
  * AWS: Elastic Load Balancing, Network Load Balancers, "CloudWatch metrics": AWS/NetworkELB, ActiveFlowCount and
- * NewFlowCount, dimension LoadBalancer = the end of its ARN.
+ * NewFlowCount, dimension LoadBalancer = the end of its ARN. Classic Load Balancers: AWS/ELB, dimension LoadBalancerName.
  */
 import type { LabFlows } from "../view.ts";
 import type { Answer } from "./answer.ts";
 import { items, number, text, type AwsRequest, type Params } from "./request.ts";
 
-const NAMESPACE = "AWS/NetworkELB";
+/** For each namespace, the dimension that names the load balancer. */
+const DIMENSIONS: Readonly<Record<string, string>> = {
+  "AWS/NetworkELB": "LoadBalancer",
+  "AWS/ELB": "LoadBalancerName",
+};
+/** With TCP listeners, RequestCount counts connections. Other metrics have no data. */
+const METRICS: Readonly<Record<string, "active" | "new" | "healthy">> = {
+  "AWS/NetworkELB ActiveFlowCount": "active",
+  "AWS/NetworkELB NewFlowCount": "new",
+  "AWS/ELB EstimatedALBActiveConnectionCount": "active",
+  "AWS/ELB EstimatedALBNewConnectionCount": "new",
+  "AWS/ELB HealthyHostCount": "healthy",
+  "AWS/ELB RequestCount": "new",
+};
+const namespaceOf = (stat: Params | undefined): string => text(stat, "Metric", "Namespace") ?? "";
+
 /** Longer than anybody looks back, at any factor. */
 const KEEP = 2_000;
 
@@ -42,7 +57,7 @@ export class FlowMetrics {
     if (request.protocol !== "json" || request.operation !== "GetMetricData") return undefined;
     const queries = items(request.params, "MetricDataQueries");
     const stats = queries.map((query) => items(query, "MetricStat")[0]);
-    if (!stats.every((stat) => text(stat, "Metric", "Namespace") === NAMESPACE)) return undefined;
+    if (!stats.every((stat) => namespaceOf(stat) in DIMENSIONS)) return undefined;
     const from = momentOf(request.params, "StartTime");
     const to = momentOf(request.params, "EndTime");
     const results = queries.map((query, index) => {
@@ -67,8 +82,12 @@ export class FlowMetrics {
   #points(stat: Params | undefined, from: number, to: number): [number, number][] {
     const now = Date.now();
     const period = (number(stat, "Period") ?? 60) * 1000;
-    const metric = text(stat, "Metric", "MetricName");
-    const dimension = items(stat, "Metric", "Dimensions").find((one) => text(one, "Name") === "LoadBalancer");
+    const metric = text(stat, "Metric", "MetricName") ?? "";
+    const counted = METRICS[`${namespaceOf(stat)} ${metric}`];
+    if (counted === undefined) return [];
+    const dimension = items(stat, "Metric", "Dimensions").find(
+      (one) => text(one, "Name") === DIMENSIONS[namespaceOf(stat)],
+    );
     const wanted = text(dimension, "Value");
     const periods = new Map<number, number[]>();
     for (const { at, flows } of this.#samples) {
@@ -76,7 +95,9 @@ export class FlowMetrics {
       const told = now - (now - at) * this.#factor;
       if (flow === undefined || told < from || told > to) continue;
       const start = told - (told % period);
-      const value = metric === "NewFlowCount" ? flow.new : flow.active;
+      const value = flow[counted];
+      // AWS reports RequestCount only if it is not zero.
+      if (value === undefined || (metric === "RequestCount" && value === 0)) continue;
       periods.set(start, [...(periods.get(start) ?? []), value]);
     }
     const reduce = statistic(text(stat, "Stat") ?? "Average");

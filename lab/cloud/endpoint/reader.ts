@@ -78,6 +78,8 @@ export interface TemplateFact {
   readonly id: string;
   readonly name: string;
   readonly securityGroupIds: readonly string[];
+  /** The security groups are set on a network interface. */
+  readonly onInterface?: boolean;
   /** Name or ARN; null: none. */
   readonly instanceProfile: string | null;
 }

@@ -66,6 +66,12 @@ export function parseRequest(raw: RawRequest): AwsRequest | undefined {
   };
 }
 
+/** `ec2:CreateVpc`. Classic Load Balancers share their service and some operations with the newer API, and get `classic:`. */
+export function keyOf({ service, operation, params }: AwsRequest): string {
+  const classic = service === "elasticloadbalancing" && params["Version"] === "2012-06-01";
+  return `${classic ? "classic" : service}:${operation}`;
+}
+
 /** Whether it changes nothing. */
 export function isRead(request: AwsRequest): boolean {
   return /^(?:Describe|Get|List|Lookup|Search|Simulate|Test|GET )/u.test(request.operation);

@@ -23,12 +23,14 @@ import {
 import { motoNames, privateNames } from "./private-names.ts";
 import { Faults, type Fault } from "./faults.ts";
 import { FlowMetrics } from "./flows.ts";
+import { editClassic, instanceHealth } from "./handlers/classic.ts";
 import type { Context } from "./handlers/handler.ts";
+import { describeHooks } from "./handlers/hooks.ts";
 import { carryOut } from "./handlers/index.ts";
 import type { CallLog } from "./log.ts";
 import { MotoCaller, type MotoAnswer } from "./moto-call.ts";
 import type { RememberingReader } from "./moto-reader.ts";
-import { isRead, parseRequest, text, texts, type AwsRequest, type RawRequest } from "./request.ts";
+import { isRead, keyOf, parseRequest, text, texts, type AwsRequest, type RawRequest } from "./request.ts";
 import { refusalOf } from "./rules/index.ts";
 import { STACK_KEY, stackCall, type StackCall } from "./stack-calls.ts";
 import { targetHealthXml, unchecked } from "./target-health.ts";
@@ -213,7 +215,16 @@ class Front {
 
   async #read(request: AwsRequest, raw: RawRequest): Promise<Reply> {
     const { world, groups, reader, failedPeerings } = this.#options;
-    switch (`${request.service}:${request.operation}`) {
+    switch (keyOf(request)) {
+      case "classic:DescribeInstanceHealth":
+        return instanceHealth(request, world, this.dataPlane);
+      case "classic:DescribeLoadBalancers":
+        return edited(await this.#asked(request, raw), (xml) => editClassic(xml, world));
+      // moto can neither store nor list them.
+      case "autoscaling:DescribeNotificationConfigurations":
+        return resultAnswer(request, "<NotificationConfigurations/>");
+      case "autoscaling:DescribeLifecycleHooks":
+        return describeHooks(request, groups);
       case "elasticloadbalancing:DescribeTargetHealth": {
         const arn = text(request.params, "TargetGroupArn") ?? "";
         const group = world.targetGroup(arn);

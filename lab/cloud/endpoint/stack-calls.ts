@@ -3,7 +3,7 @@ import { DescribeTagsCommand as GroupTags } from "@aws-sdk/client-auto-scaling";
 import { DescribeTagsCommand as Ec2Tags } from "@aws-sdk/client-ec2";
 import { DescribeTagsCommand as BalancerTags } from "@aws-sdk/client-elastic-load-balancing-v2";
 import type { MotoClients } from "./clients.ts";
-import { isRead, texts, type AwsRequest } from "./request.ts";
+import { isRead, texts, type AwsRequest, type Params } from "./request.ts";
 
 /** The stack signs with this key and the lab with another, so their calls can be told apart. */
 export const STACK_KEY = "AKIALABLABLABLABLAB1";
@@ -14,6 +14,8 @@ export interface StackCall {
   readonly at: number;
   /** `ec2:CreateVpc`. */
   readonly operation: string;
+  /** Set if the call changes something. */
+  readonly params?: Params;
   readonly withTags: boolean;
   /** Resources that the call names and that lack the cluster's tag. */
   readonly untagged: readonly string[];
@@ -47,7 +49,13 @@ export async function stackCall(request: AwsRequest, clients: MotoClients): Prom
     if (tags?.some(({ Key }) => Key === TAG) !== true) untagged.push(id);
   }
   const withTags = "Tags" in params || "TagSpecification" in params;
-  return { at, operation: `${service}:${operation}`, withTags, untagged };
+  return {
+    at,
+    operation: `${service}:${operation}`,
+    withTags,
+    untagged,
+    ...(!isRead(request) && { params }),
+  };
 }
 
 async function tagsOf(

@@ -1,9 +1,11 @@
 /** Calls of Auto Scaling. */
+import { classicId } from "../../classic.ts";
 import { activeIn, type Group, type GroupSettings } from "../../groups.ts";
 import { escapeXml, resultAnswer } from "../answer.ts";
-import { number, text, texts, type Params } from "../request.ts";
+import { items, number, text, texts, type Params } from "../request.ts";
 import { sizesAfter } from "../rules/auto-scaling.ts";
 import { ok, type Context, type Handler, type Handlers } from "./handler.ts";
+import { putHook } from "./hooks.ts";
 
 function groupOf({ request, groups }: Context): Group {
   const name = text(request.params, "AutoScalingGroupName") ?? "";
@@ -40,13 +42,16 @@ function settingsIn(params: Params): GroupSettings {
   };
 }
 
-const create: Handler = async ({ request: { params }, pass, groups }) => {
+const create: Handler = async (context) => {
+  const { request, pass, groups } = context;
+  const { params } = request;
   const min = number(params, "MinSize") ?? 0;
   const max = number(params, "MaxSize") ?? 0;
   const answer = await pass({ MinSize: "0", DesiredCapacity: "0", ...allOnDemand(params) });
   if (!ok(answer)) return answer;
   const sizes = { min, max, desired: number(params, "DesiredCapacity") ?? min };
   await groups.created(text(params, "AutoScalingGroupName") ?? "", sizes, settingsIn(params));
+  for (const hook of items(params, "LifecycleHookSpecificationList")) putHook(groupOf(context), hook);
   return answer;
 };
 
@@ -101,10 +106,15 @@ const protect: Handler = async (context) => {
   return answer;
 };
 
+const targetsIn = (params: Params): string[] => [
+  ...texts(params, "TargetGroupARNs"),
+  ...texts(params, "LoadBalancerNames").map(classicId),
+];
+
 const attachTargetGroups: Handler = async (context) => {
   const group = groupOf(context);
   const answer = await context.pass();
-  const arns = texts(context.request.params, "TargetGroupARNs");
+  const arns = targetsIn(context.request.params);
   if (ok(answer)) context.groups.attachedTargetGroups(group, arns);
   return answer;
 };
@@ -112,7 +122,7 @@ const attachTargetGroups: Handler = async (context) => {
 const detachTargetGroups: Handler = async (context) => {
   const group = groupOf(context);
   const answer = await context.pass();
-  const arns = texts(context.request.params, "TargetGroupARNs");
+  const arns = targetsIn(context.request.params);
   if (ok(answer)) context.groups.detachedTargetGroups(group, arns);
   return answer;
 };
@@ -166,6 +176,8 @@ export const groupHandlers: Handlers = {
   "autoscaling:SetInstanceProtection": protect,
   "autoscaling:AttachLoadBalancerTargetGroups": attachTargetGroups,
   "autoscaling:DetachLoadBalancerTargetGroups": detachTargetGroups,
+  "autoscaling:AttachLoadBalancers": attachTargetGroups,
+  "autoscaling:DetachLoadBalancers": detachTargetGroups,
   "autoscaling:TerminateInstanceInAutoScalingGroup": terminate,
   "autoscaling:DetachInstances": detach,
 };

@@ -2,12 +2,16 @@
  * Carries changes out. A call without a handler goes to moto as it is. Everything here runs alone (one change at a time),
  * after the rules had nothing against it.
  */
+import { refreshClassic } from "../../classic.ts";
 import { refreshBalancers, refreshRecords } from "../../refresh.ts";
 import type { Answer } from "../answer.ts";
 import type { MotoAnswer } from "../moto-call.ts";
+import { keyOf } from "../request.ts";
 import { balancingHandlers } from "./balancing.ts";
+import { classicHandlers } from "./classic.ts";
 import { groupHandlers } from "./groups.ts";
 import { ok, type Context, type Handler, type Handlers } from "./handler.ts";
+import { hookHandlers } from "./hooks.ts";
 import { networkHandlers } from "./network.ts";
 
 /**
@@ -19,21 +23,27 @@ const changeRecords: Handler = ({ pass }) =>
 
 const HANDLERS: Handlers = {
   ...groupHandlers,
+  ...hookHandlers,
+  ...classicHandlers,
   ...networkHandlers,
   ...balancingHandlers,
   "route53:ChangeResourceRecordSets": changeRecords,
 };
 
-const TARGETS = ["elasticloadbalancing:RegisterTargets", "elasticloadbalancing:DeregisterTargets"];
+const TARGETS = [
+  "elasticloadbalancing:RegisterTargets",
+  "elasticloadbalancing:DeregisterTargets",
+  ...Object.keys(classicHandlers),
+];
 
 /** Carries a change out, and brings the lab's picture up to it. */
 export async function carryOut(context: Context): Promise<MotoAnswer | Answer> {
   const { request, clients, world, pass } = context;
-  const key = `${request.service}:${request.operation}`;
+  const key = keyOf(request);
   const handler = HANDLERS[key];
   const answer = await (handler === undefined ? pass() : handler(context));
   if (ok(answer) && request.service === "elasticloadbalancing" && !TARGETS.includes(key)) {
-    await refreshBalancers(clients, world);
+    await (key.startsWith("classic:") ? refreshClassic : refreshBalancers)(clients, world);
   }
   if (ok(answer) && request.service === "route53") await refreshRecords(clients, world);
   return answer;

@@ -14,12 +14,18 @@ export async function roleExists(client: iam.IAMClient, name: string): Promise<b
 }
 
 export async function instanceProfileExists(client: iam.IAMClient, nameOrArn: string): Promise<boolean> {
+  return (await profileRoles(client, nameOrArn)) !== undefined;
+}
+
+/** Returns the names of an instance profile's roles, or undefined if it does not exist. */
+export async function profileRoles(client: iam.IAMClient, nameOrArn: string): Promise<string[] | undefined> {
   for await (const page of iam.paginateListInstanceProfiles({ client }, {})) {
     for (const one of page.InstanceProfiles ?? []) {
-      if (sameName(one.InstanceProfileName, nameOrArn) || one.Arn === nameOrArn) return true;
+      if (sameName(one.InstanceProfileName, nameOrArn) || one.Arn === nameOrArn)
+        return (one.Roles ?? []).flatMap((role) => role.RoleName ?? []);
     }
   }
-  return false;
+  return undefined;
 }
 
 /** Those of the account, not AWS's own. */

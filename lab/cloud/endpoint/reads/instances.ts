@@ -53,6 +53,7 @@ export async function readTemplate(
     id: one.LaunchTemplateId ?? "",
     name: one.LaunchTemplateName ?? "",
     securityGroupIds: [...(data?.SecurityGroupIds ?? []), ...ofInterfaces],
+    onInterface: ofInterfaces.length > 0,
     instanceProfile: data?.IamInstanceProfile?.Name ?? data?.IamInstanceProfile?.Arn ?? null,
   };
 }

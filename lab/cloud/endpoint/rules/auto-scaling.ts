@@ -30,6 +30,8 @@ const exists: Rule = {
     "ResumeProcesses",
     "AttachLoadBalancerTargetGroups",
     "DetachLoadBalancerTargetGroups",
+    "AttachLoadBalancers",
+    "DetachLoadBalancers",
     "DetachInstances",
   ].map((operation) => `autoscaling:${operation}`),
   refuse: async ({ params }, reader) => {
@@ -335,7 +337,7 @@ const operations: Rule = {
     "EnterStandby",
     "ExitStandby",
     "StartInstanceRefresh",
-    "PutLifecycleHook",
+    "RecordLifecycleActionHeartbeat",
   ].map((operation) => `autoscaling:${operation}`),
   refuse: ({ operation }) => notPlayed(operation),
 };

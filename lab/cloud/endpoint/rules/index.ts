@@ -1,8 +1,9 @@
 /** What AWS refuses though moto does not. Rules are asked in this order; the first refusal is the answer. */
 import type { Refusal } from "../answer.ts";
 import type { CloudReader } from "../reader.ts";
-import type { AwsRequest } from "../request.ts";
+import { keyOf, type AwsRequest } from "../request.ts";
 import { autoScalingRules } from "./auto-scaling.ts";
+import { launchHooks } from "./hooks.ts";
 import { iamRules } from "./iam.ts";
 import { loadBalancingRules } from "./load-balancing.ts";
 import { nameRules } from "./names.ts";
@@ -20,6 +21,7 @@ export const RULES: readonly Rule[] = [
   ...peeringRules,
   ...loadBalancingRules,
   ...autoScalingRules,
+  launchHooks,
   ...recordRules,
   ...volumeRules,
   ...iamRules,
@@ -36,7 +38,7 @@ export async function refusalOf(
   request: AwsRequest,
   reader: CloudReader,
 ): Promise<{ readonly rule: string; readonly refusal: Refusal } | null> {
-  for (const rule of byOperation.get(`${request.service}:${request.operation}`) ?? []) {
+  for (const rule of byOperation.get(keyOf(request)) ?? []) {
     const refusal = await rule.refuse(request, reader);
     if (refusal !== null) return { rule: rule.name, refusal };
   }
