@@ -7,13 +7,14 @@ import { openAws } from "../../cluster/aws/open.ts";
 import { switchRecords } from "../../cluster/aws/switch-records.ts";
 import { switchNames, type DnsSide } from "../../commands/dns/switch-dns.ts";
 import { account, balancer } from "../analysis/vpc/aws.ts";
-import { afterwards, withCleanup } from "../cluster/cleanup.ts";
+import { afterwards } from "../cluster/cleanup.ts";
 import { FakeCluster } from "../cluster/fake-cluster.ts";
+import { withCertificates } from "../cluster/fake-server.ts";
 import { testContext } from "./context.ts";
 import { refusal } from "./drain-kit.ts";
 import { ACCESS } from "./fake-aws.ts";
 
-withCleanup();
+withCertificates();
 
 const xml = (tag: string, ...inner: string[]): string => `<${tag}>${inner.join("")}</${tag}>`;
 const set = (name: string, type: string, ...rest: string[]) =>
@@ -96,7 +97,7 @@ async function start(zone: { zoneId?: string } = { zoneId: "Z1" }) {
   vi.stubEnv("AWS_ACCESS_KEY_ID", "test");
   vi.stubEnv("AWS_SECRET_ACCESS_KEY", "test");
   const cluster = await FakeCluster.start();
-  const context = { ...testContext(cluster.server.api()), now: () => new Date(net.seconds * 1_000) };
+  const context = { ...testContext(cluster.server.api), now: () => new Date(net.seconds * 1_000) };
   const endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const aws = { ...ACCESS, endpoint, zoneIds: ["Z1"], wholeZones: true };
   const reader = await openAws(aws, context.signal);

@@ -15,7 +15,11 @@ import { serverCases } from "./server-cases.ts";
 import { serverPodCases } from "./server-pod-cases.ts";
 import { serverVolumeCases } from "./server-volume-cases.ts";
 import { awsCases } from "./vpc-aws-cases.ts";
+import { controlPlaneCases } from "./vpc-control-plane-cases.ts";
 import { dnsCases } from "./vpc-dns-cases.ts";
+import { ingressCases } from "./vpc-ingress-cases.ts";
+import { fitCases } from "./vpc-fit-cases.ts";
+import { nameCases } from "./vpc-name-cases.ts";
 import { leftoverCases } from "./vpc-leftover-cases.ts";
 import { foreignTargetCases } from "./vpc-foreign-target-cases.ts";
 import { processCases } from "./vpc-process-cases.ts";
@@ -40,7 +44,11 @@ const cases: readonly Case[] = [
   ...securityGroupCases,
   ...serviceBalancerCases,
   ...trafficCases,
+  ...ingressCases,
+  ...controlPlaneCases,
   ...dnsCases,
+  ...fitCases,
+  ...nameCases,
   ...workerCases,
 ];
 
@@ -76,13 +84,16 @@ describe("each condition", () => {
 describe("the registry", () => {
   it("holds these conditions and no others: gates of stacks under way refer to them by name", () => {
     expect(Object.keys(CONDITIONS)).toEqual([
+      "api-balancer-matches",
       "api-clients",
+      "api-served",
       "api-stays",
       "applications-pinned",
       "artefact",
       "attachments-gone",
       "aws-gone",
       "balancer-idle",
+      "balancers-listed",
       "budget-present",
       "budgets-healthy",
       "called-by",
@@ -93,16 +104,20 @@ describe("the registry", () => {
       "control-plane-version",
       "copies-kept",
       "cordoned",
+      "data-movable",
       "drain-allowed",
       "endpoint-set",
       "etcd-healthy",
       "etcd-members",
+      "etcd-volumes-listed",
       "foreign-targets-none",
       "group-nodes-ready",
       "groups-empty",
       "groups-quiet",
+      "ingress-adoptable",
       "join-config-fits",
       "kept-until",
+      "kops-names-follow",
       "kube-prism-on",
       "kubelet-version",
       "machine-fits",
@@ -111,9 +126,12 @@ describe("the registry", () => {
       "member-may-join",
       "member-movable",
       "member-volume",
+      "members-copyable",
       "members-in",
       "names-gone",
       "names-lead-to",
+      "names-on",
+      "names-switchable",
       "namespace-own",
       "node-empty",
       "node-size",
@@ -124,8 +142,13 @@ describe("the registry", () => {
       "nodes-ready",
       "nodes-tainted",
       "old-address-unused",
+      "old-vpc-matches",
       "only-cordoned",
+      "other-etcd-members",
+      "other-member-movable",
       "peering-active",
+      "peering-gone",
+      "peering-unused",
       "pinned-moved",
       "processes-active",
       "records-point-to",
@@ -154,6 +177,7 @@ describe("the registry", () => {
       "warm-pools-none",
       "workers-drainable",
       "workers-empty",
+      "workers-grouped",
       "workload-ready",
       "workloads-ready",
     ]);

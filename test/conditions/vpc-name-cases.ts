@@ -118,6 +118,12 @@ export const nameCases: readonly Case[] = [
     "refuse RECORD-UNLISTED",
     "Z2",
   ),
+  given(
+    "the name of a listener left behind",
+    switchable({}, { leaveBehind: { balancers: ["old:6443"] } }),
+    { records: [alias({ name: "api.example.com" })] },
+    "warn RECORD-UNLISTED",
+  ),
   given("the old registry format", switchable(), owned(NAME), CONTROLLED, NAME),
   given("the typed format", switchable(), owned(`cname-${NAME}`), CONTROLLED),
   given("a prefix", switchable(), owned(`_x.a-${NAME}`, "--txt-prefix=_x."), CONTROLLED),

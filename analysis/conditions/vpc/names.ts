@@ -14,6 +14,7 @@ import {
   type Zone,
 } from "../../vpc/dns-target.ts";
 import { writersOf } from "../../vpc/dns-writers.ts";
+import { LeftBehind } from "../../vpc/fit/ways-out.ts";
 import type { WorldWith } from "../../world.ts";
 import { condition } from "../condition.ts";
 import {
@@ -169,16 +170,20 @@ export const namesSwitchable = condition(
     setting: z.string(),
     zones: Zones,
     oldBalancer: z.string(),
+    leaveBehind: LeftBehind.optional(),
     /** Names the later stage that switches the names. The findings are then only warnings. */
     neededAt: z.string().optional(),
   }),
-  (world, { setting, zones, oldBalancer, neededAt }) => {
+  (world, { setting, zones, oldBalancer, leaveBehind, neededAt }) => {
     const old = world.aws.loadBalancers.find(({ name }) => name === oldBalancer);
     if (old === undefined) return [balancerAbsent(oldBalancer)];
+    // One load balancer may serve both the ingress and the API, whose name must not be switched.
+    const shared = leaveBehind?.balancers.some((one) => one.startsWith(`${oldBalancer}:`)) === true;
+    const mayStay = { severity: "warn", repair: "list it unless it is for a listener left behind" } as const;
     const findings = [
       ...shapeFindings(world, zones, old),
       ...ttlFindings(world, zones, setting),
-      ...unlistedFindings(world, zones, old, setting),
+      ...unlistedFindings(world, zones, old, setting).map((one) => (shared ? { ...one, ...mayStay } : one)),
       ...controllerFindings(world, zones),
     ];
     if (neededAt === undefined) return findings;
