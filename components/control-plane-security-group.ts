@@ -11,6 +11,8 @@ export interface ControlPlaneSecurityGroupArgs {
   readonly vpcId: pulumi.Input<string>;
   /** The CIDRs that may call the API server. A machine behind a Network Load Balancer sees its clients' addresses. */
   readonly api: { readonly port: number; readonly cidrs: readonly string[] };
+  /** The CIDRs that may call etcd. */
+  readonly etcd?: { readonly ports: readonly number[]; readonly cidrs: readonly string[] };
 }
 
 /**
@@ -25,7 +27,7 @@ export class ControlPlaneSecurityGroup extends pulumi.ComponentResource {
   constructor(name: string, args: ControlPlaneSecurityGroupArgs, opts?: pulumi.ComponentResourceOptions) {
     super("cluster-migration:aws:ControlPlaneSecurityGroup", name, {}, opts);
     const childOptions = childOf(this, opts);
-    const { clusterTag, groupName, api } = args;
+    const { clusterTag, groupName, api, etcd = { ports: [], cidrs: [] } } = args;
     const group = new aws.SecurityGroup(
       `${name}-security-group`,
       {
@@ -47,20 +49,25 @@ export class ControlPlaneSecurityGroup extends pulumi.ComponentResource {
       childOptions,
     );
     // AWS rejects duplicate rules.
-    const clients = [...new Set(api.cidrs)].map(
-      (cidrIpv4) =>
-        new aws.SecurityGroupIngressRule(
-          `${name}-ingress-${api.port}-${slug(cidrIpv4)}`,
-          {
-            ...rule(`${api.port}-${slug(cidrIpv4)}`, "Clients of the API server"),
-            cidrIpv4,
-            ipProtocol: "tcp",
-            fromPort: api.port,
-            toPort: api.port,
-          },
-          childOptions,
-        ),
-    );
+    const allow = (port: number, cidrs: readonly string[], description: string) =>
+      [...new Set(cidrs)].map(
+        (cidrIpv4) =>
+          new aws.SecurityGroupIngressRule(
+            `${name}-ingress-${port}-${slug(cidrIpv4)}`,
+            {
+              ...rule(`${port}-${slug(cidrIpv4)}`, description),
+              cidrIpv4,
+              ipProtocol: "tcp",
+              fromPort: port,
+              toPort: port,
+            },
+            childOptions,
+          ),
+      );
+    const clients = [
+      ...allow(api.port, api.cidrs, "Clients of the API server"),
+      ...etcd.ports.flatMap((port) => allow(port, etcd.cidrs, "Clients of etcd")),
+    ];
     const out = new aws.SecurityGroupEgressRule(
       `${name}-egress`,
       { ...rule("egress", "Everywhere"), cidrIpv4: "0.0.0.0/0", ipProtocol: "-1" },

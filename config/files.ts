@@ -44,9 +44,13 @@ export function outFindings(out: string): Finding[] {
 }
 
 /** A missing certificate would otherwise show up only when a snapshot is taken. */
-export function etcdFileFindings(etcd: z.output<typeof Etcd>, plan: string): Finding[] {
-  const subject = (name: string): string => `cluster-migration:${plan}.etcd.${name}`;
-  const repair = (name: string): string => `pulumi config set --path '${plan}.etcd.${name}' FILE`;
+export function etcdFileFindings(
+  etcd: Partial<z.output<typeof Etcd>>,
+  plan: string,
+  setting = "etcd",
+): Finding[] {
+  const subject = (name: string): string => `cluster-migration:${plan}.${setting}.${name}`;
+  const repair = (name: string): string => `pulumi config set --path '${plan}.${setting}.${name}' FILE`;
   const absent = (["cacert", "cert", "key"] as const).flatMap((name) => {
     const file = etcd[name];
     if (file === undefined || existsSync(expandHome(file))) return [];
@@ -55,7 +59,7 @@ export function etcdFileFindings(etcd: z.output<typeof Etcd>, plan: string): Fin
   if ((etcd.cert === undefined) === (etcd.key === undefined)) return absent;
   const [missing, present] = etcd.cert === undefined ? ["cert", "key"] : ["key", "cert"];
   return [
-    ETCD_CLIENT(subject(missing), `is not set, but etcd.${present} is`, { repair: repair(missing) }),
+    ETCD_CLIENT(subject(missing), `is not set, but ${setting}.${present} is`, { repair: repair(missing) }),
     ...absent,
   ];
 }

@@ -21,7 +21,7 @@ import {
 } from "./vpc-scalars.ts";
 
 /** One etcd member and one API server, on a shared machine or on two. Each machine is an Auto Scaling group of one instance. */
-const Member = z.strictObject({
+export const Member = z.strictObject({
   name: ruled(DnsLabel, "a short, unique name, such as a", "name the member; its stage is named after it"),
   zone: Zone,
   /** Name of the Auto Scaling group and its launch template. */
@@ -39,7 +39,7 @@ const Member = z.strictObject({
 });
 
 /** The name by which clients outside of the cluster reach the API server, and the load balancer behind it. */
-const ApiEndpoint = z.strictObject({
+export const ApiEndpoint = z.strictObject({
   names: ruled(
     z.array(hostName("api.example.com")).min(1),
     "a list of names, at least one",

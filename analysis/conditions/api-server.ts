@@ -5,7 +5,7 @@ import type { SecurityGroupFacts } from "../aws.ts";
 import { defineRule } from "../finding.ts";
 import { condition } from "./condition.ts";
 
-const API_ADDRESS = defineRule({
+export const API_ADDRESS = defineRule({
   code: "API-ADDRESS",
   severity: "refuse",
   rule: "the kubeconfig must use a name that moves with the API server, or the program loses access when the old machines are terminated",

@@ -120,12 +120,22 @@ const MEMBER_VOLUME_KEY = defineRule({
 
 /** The member's data volume is in its zone, and is either detached or attached to one instance of its group. */
 export const memberVolume = condition(
-  z.strictObject({ volume: z.string(), zone: z.string(), group: z.string() }),
-  ({ aws }, { volume: id, zone, group }) => {
+  z.strictObject({
+    volume: z.string(),
+    zone: z.string(),
+    group: z.string(),
+    /** Its group in the other VPC, if that has a different name. An earlier attempt may have moved the volume. */
+    orGroup: z.string().optional(),
+  }),
+  ({ aws }, { volume: id, zone, group, orGroup }) => {
     const volume = required(aws.volumes).find((one) => one.id === id);
     return volume === undefined
       ? [MEMBER_VOLUME(`volume ${id}`, "does not exist")]
-      : [...zoneFindings(volume, zone), ...attachmentFindings(aws, volume, group), ...keyFindings(volume)];
+      : [
+          ...zoneFindings(volume, zone),
+          ...attachmentFindings(aws, volume, group, orGroup),
+          ...keyFindings(volume),
+        ];
   },
   ["aws"],
 );
@@ -160,12 +170,13 @@ export function attachmentFindings(
   aws: Pick<AwsFacts, "instances">,
   volume: EbsVolumeFacts,
   group: string,
+  orGroup = group,
 ): Finding[] {
   const subject = `volume ${volume.id}`;
   const holders = volume.attachments.map(({ instanceId }) => instanceId);
   const foreign = holders.flatMap((id) => {
     const holder = aws.instances.find((one) => one.id === id);
-    return holder?.group === group ? [] : [{ id, known: holder !== undefined }];
+    return holder?.group === group || holder?.group === orGroup ? [] : [{ id, known: holder !== undefined }];
   });
   const lost = volume.attachments.filter(({ deletedWithInstance }) => deletedWithInstance);
   if (holders.length > 1)

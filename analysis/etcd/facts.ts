@@ -54,3 +54,16 @@ export interface EtcdMemberFacts {
   /** The index of the last entry that the member knows to be committed. */
   readonly raftIndex?: number;
 }
+
+/** An etcd cluster other than the one with the Kubernetes objects, such as kOps' `events`. */
+export interface OtherEtcdFacts {
+  readonly etcd?: readonly EtcdMemberFacts[];
+  readonly members?: readonly Member[];
+}
+
+/** The EBS volume of one member of one etcd cluster. */
+export interface EtcdVolumeFacts {
+  readonly cluster: string;
+  readonly member: string;
+  readonly volume: string;
+}

@@ -134,3 +134,9 @@ const identityFindings = (answers: readonly EtcdMemberFacts[], etcd: EtcdReviewe
         `is member ${memberId ?? "(unknown)"} of cluster ${clusterId}, expected one of ${etcd.members.join(", ")} of cluster ${etcd.clusterId}`,
       ),
     );
+
+/** Adds the etcd cluster's name to findings. The main cluster is undefined and stays unnamed. */
+export const inCluster = (cluster: string | undefined, findings: readonly Finding[]): readonly Finding[] =>
+  cluster === undefined
+    ? findings
+    : findings.map((one) => ({ ...one, subject: `${one.subject} (cluster ${cluster})` }));

@@ -15,14 +15,23 @@ import { recordFindings } from "./network.ts";
 import type { MemberSettings, MoveSettings, VpcRule, VpcSettings } from "./settings.ts";
 
 /** A rule that applies only if the control plane moves. `path` is the config path of `move`. */
-const moveRule =
-  (
-    findingsOf: (move: MoveSettings, path: string, settings: VpcSettings, root: string) => Finding[],
-  ): VpcRule =>
+export const moveRule =
+  <Move = MoveSettings, Settings = VpcSettings>(
+    findingsOf: (move: Move, path: string, settings: Settings, root: string) => Finding[],
+  ): VpcRule<Settings & { readonly controlPlane: { readonly move?: Move | undefined } }> =>
   (settings, root) => {
     const { move } = settings.controlPlane;
     return move === undefined ? [] : findingsOf(move, `${root}.controlPlane.move`, settings, root);
   };
+
+/** A rule that reads only the settings that both modes have. */
+const commonRule = moveRule<
+  {
+    readonly members: readonly unknown[];
+    readonly api?: Pick<MoveSettings["api"], "healthCheck"> | undefined;
+  },
+  Pick<VpcSettings, "etcd"> & { readonly controlPlane: Pick<VpcSettings["controlPlane"], "securityGroup"> }
+>;
 
 export const etcdNameOf = ({ etcd, name }: Pick<MemberSettings, "etcd" | "name">): string => etcd ?? name;
 
@@ -46,7 +55,7 @@ const UNIQUE_SETTINGS: readonly (readonly [of: (member: MemberSettings) => Value
   [(member) => ({ etcd: etcdNameOf(member) }), "the move identifies each member by its unique name in etcd"],
 ];
 
-const MEMBER_TWICE = defineRule({
+export const MEMBER_TWICE = defineRule({
   code: "MEMBER-TWICE",
   severity: "refuse",
   rule: "members must not share a name, an Auto Scaling group, a volume or an etcd name",
@@ -103,12 +112,12 @@ const MEMBERS_EVEN = defineRule({
   repair: "list every member; if the number really is even, remove one from the cluster before continuing",
 });
 
-const oddNumber = moveRule(({ members }, path) => {
+export const oddNumber = commonRule(({ members }, path) => {
   if (members.length % 2 === 1) return [];
   return [MEMBERS_EVEN(`${path}.members`, `lists ${members.length} members`)];
 });
 
-const MEMBER_ZONE = defineRule({
+export const MEMBER_ZONE = defineRule({
   code: "MEMBER-ZONE",
   severity: "refuse",
   rule: "both VPCs need a subnet in a member's zone, because its volume is bound to that zone (EC2 user guide, Amazon EBS volumes) and it may have to move back",
@@ -282,8 +291,9 @@ export const HEALTH_PATH = defineRule({
   repair: "remove the path, or set protocol to HTTP",
 });
 
-const healthPath = moveRule(({ api: { healthCheck } }, path) => {
-  if (healthCheck.protocol !== "TCP" || healthCheck.path === undefined) return [];
+export const healthPath = commonRule(({ api }, path) => {
+  const healthCheck = api?.healthCheck;
+  if (healthCheck?.protocol !== "TCP" || healthCheck.path === undefined) return [];
   return [
     HEALTH_PATH(`${path}.api.healthCheck.path`, `'${healthCheck.path}' is set for a TCP health check`, {
       repair: "remove the path, or set protocol to HTTPS",
@@ -298,7 +308,7 @@ const CONTROL_PLANE_GROUP = defineRule({
   repair: "set the ID of the control-plane machines' security group: `aws ec2 describe-instances`",
 });
 
-const oldGroupSet = moveRule((_move, _path, { controlPlane }, root) => {
+export const oldGroupSet = commonRule((_move, _path, { controlPlane }, root) => {
   if (controlPlane.securityGroup !== undefined) return [];
   return [CONTROL_PLANE_GROUP(`${root}.controlPlane.securityGroup`, "is not set, but controlPlane.move is")];
 });
@@ -312,7 +322,7 @@ const ETCD_ENDPOINTS = defineRule({
 });
 
 /** A name that is shared by several members cannot show the health of any one of them. */
-const endpointPerMember = moveRule(({ members }, _path, { etcd }, root) => {
+export const endpointPerMember = commonRule(({ members }, _path, { etcd }, root) => {
   const { endpoints } = etcd;
   if (endpoints.some(isAddress) || endpoints.length >= members.length) return [];
   return [

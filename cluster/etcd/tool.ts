@@ -1,7 +1,7 @@
 /** Runs `etcdctl` and `etcdutl` with the configured endpoints and certificates. */
 import { currentEndpoints } from "../../analysis/etcd/urls.ts";
 import type { World } from "../../analysis/world.ts";
-import type { Member } from "../../analysis/etcd/facts.ts";
+import type { Member, OtherEtcdFacts } from "../../analysis/etcd/facts.ts";
 import { AwsAccess } from "../aws/access.ts";
 import { openAws } from "../aws/open.ts";
 import type { AwsSide } from "../aws/side.ts";
@@ -16,6 +16,7 @@ import {
 } from "./output.ts";
 import { runProcess, type ProcessOptions } from "../process.ts";
 import { membersByTalos, statusByTalos } from "./by-talos.ts";
+import { viaLoopback } from "./relay.ts";
 import { TalosAccess, Talosctl } from "../talos/talosctl.ts";
 import { z } from "zod";
 
@@ -37,6 +38,8 @@ export const EtcdAccess = z.strictObject({
       port: z.number().int().min(1).max(65_535),
     })
     .optional(),
+  /** Set if the members' certificates name 127.0.0.1 but not their addresses. */
+  viaLoopback: z.boolean().optional(),
   /** Set if the members are reached through `talosctl`. `endpoints` are then the machines' addresses. */
   talos: TalosAccess.optional(),
 });
@@ -78,14 +81,17 @@ export class EtcdTool {
   /** Runs etcdctl against the given endpoints (default: all). Throws with its output when it fails. */
   async ctl(args: readonly string[], endpoints?: readonly string[]): Promise<string> {
     const { cacert, cert, key } = this.#access;
-    return await this.#run([
-      "etcdctl",
-      `--endpoints=${(endpoints ?? (await this.endpoints())).join(",")}`,
-      ...(cacert === undefined ? [] : [`--cacert=${expandHome(cacert)}`]),
-      ...(cert === undefined ? [] : [`--cert=${expandHome(cert)}`]),
-      ...(key === undefined ? [] : [`--key=${expandHome(key)}`]),
-      ...args,
-    ]);
+    const run = (urls: readonly string[]) =>
+      this.#run([
+        "etcdctl",
+        `--endpoints=${urls.join(",")}`,
+        ...(cacert === undefined ? [] : [`--cacert=${expandHome(cacert)}`]),
+        ...(cert === undefined ? [] : [`--cert=${expandHome(cert)}`]),
+        ...(key === undefined ? [] : [`--key=${expandHome(key)}`]),
+        ...args,
+      ]);
+    const urls = endpoints ?? (await this.endpoints());
+    return await (this.#access.viaLoopback === true ? viaLoopback(urls, run) : run(urls));
   }
 
   /** Runs etcdutl, which works only on files. */
@@ -189,4 +195,17 @@ export async function readEtcd(
   const etcd = await tool.status().catch(noAnswers);
   if (!withMembers) return { etcd };
   return { etcd, members: etcd.length === 0 ? [] : await tool.members(etcd).catch(noAnswers) };
+}
+
+/** The other etcd clusters on the same machines, by name. */
+export const OtherEtcdAccess = z.record(z.string(), EtcdAccess);
+
+export async function readOtherEtcd(
+  clusters: Readonly<Record<string, EtcdAccess>>,
+  signal: AbortSignal,
+): Promise<Record<string, OtherEtcdFacts>> {
+  const reading = Object.entries(clusters).map(
+    async ([name, access]) => [name, await readEtcd(new EtcdTool(access, { signal }), true)] as const,
+  );
+  return Object.fromEntries(await Promise.all(reading));
 }

@@ -13,7 +13,12 @@ const Member = z.strictObject({
   member: z.string(),
   ...MemberGroups.shape,
   volume: z.string(),
+  /** Its name and volume in each of the other etcd clusters on its machine. */
+  otherEtcd: z
+    .array(z.strictObject({ cluster: z.string(), member: z.string(), volume: z.string(), etcd: EtcdAccess }))
+    .optional(),
 });
+export type MemberSpec = z.output<typeof Member>;
 
 export const ReleaseSpec = Member.extend({
   /**
@@ -21,6 +26,8 @@ export const ReleaseSpec = Member.extend({
    * alone.
    */
   from: z.string(),
+  /** The group of the member's next machine. Default: `group`. */
+  successor: z.string().optional(),
   /** The number of etcd voters, including this member. */
   voters: z.number().int().min(1),
   /** Set when going back, so that a member that failed to start can still be moved. */

@@ -6,16 +6,14 @@
  * volume".
  */
 import type { AwsFacts, InstanceFacts } from "../../analysis/aws.ts";
-import { judge } from "../../analysis/conditions/index.ts";
 import { MEMBER_PLACE, MEMBER_VOLUME, attachmentFindings } from "../../analysis/conditions/members.ts";
 import { GROUP_ABSENT } from "../../analysis/conditions/vpc/groups.ts";
 import { vpcFindings } from "../../analysis/conditions/vpc/selection.ts";
 import { groupsOf } from "../../analysis/etcd/machines.ts";
 import type { Finding } from "../../analysis/finding.ts";
 import { instanceIdOf, vpcsNamed } from "../../analysis/vpc/select.ts";
-import { NO_INVENTORY } from "../../analysis/world.ts";
 import type { AwsSide } from "../../cluster/aws/side.ts";
-import { EtcdTool, readEtcd } from "../../cluster/etcd/tool.ts";
+import { EtcdTool } from "../../cluster/etcd/tool.ts";
 import { pause } from "../../cluster/interrupt.ts";
 import { readInventory } from "../../cluster/inventory.ts";
 import { withRetries } from "../../cluster/retry.ts";
@@ -27,11 +25,9 @@ import { unfinished, type WorkersView } from "../drain-workers/view.ts";
 import { withAws } from "../runtime/aws.ts";
 import { defineCommand, Refusal, type Context, type Outcome } from "../runtime/context.ts";
 import { Journal } from "../runtime/journal.ts";
-import { waitOrRefuse } from "../runtime/steady.ts";
-import { FreshSnapshot } from "../snapshot/fresh.ts";
+import { otherMemberships, volumesOf, type Etcd, type Membership } from "./clusters.ts";
 import { ReleaseSpec } from "./member-specs.ts";
-
-export type Etcd = Pick<EtcdTool, "status" | "list" | "members" | "moveLeader" | "movePeer">;
+import { StopGuard } from "./stop-guard.ts";
 
 export const releaseMember = defineCommand({
   name: "release-member",
@@ -40,7 +36,7 @@ export const releaseMember = defineCommand({
   spec: ReleaseSpec,
   removesNodes: true,
   run: (context, spec) =>
-    withAws(context, { ...spec.aws, volumeIds: [spec.volume] }, (aws) =>
+    withAws(context, { ...spec.aws, volumeIds: volumesOf(spec) }, (aws) =>
       release(context, spec, aws, new EtcdTool(spec.fresh.etcd, { signal: context.signal, aws })),
     ),
 });
@@ -51,6 +47,7 @@ export async function release(
   aws: AwsSide,
   etcd: Etcd,
   timing: TerminationTiming = TERMINATION_TIMING,
+  others: readonly Membership[] = otherMemberships(spec, { signal: context.signal, aws }),
 ): Promise<Outcome> {
   const deadline = context.now().getTime() + spec.timeoutSeconds * 1_000;
   const journalFile = await context.path("evidence", context.document.stage, `endings-${spec.since}.jsonl`);
@@ -64,7 +61,7 @@ export async function release(
       seen: { instance: moved },
     };
   }
-  const guard = new StopGuard(context, spec, aws, etcd);
+  const guard = new StopGuard(context, spec, aws, [{ ...spec, etcd }, ...others]);
   if (subjects.length > 0) {
     // The guard no longer applies to an instance that is already shutting down.
     if (first.running.length > 0) await withRetries(context, () => guard.requireStoppable(), timing.pollMs);
@@ -87,12 +84,17 @@ export async function release(
       }
     }
   }
-  if (moved === undefined) await waitForFreeVolume(context, spec, aws, deadline, timing.pollMs);
+  const volumes = volumesOf(spec);
+  if (moved === undefined)
+    for (const volume of volumes)
+      await waitForFreeVolume(context, { ...spec, volume }, aws, deadline, timing.pollMs);
+  const free =
+    volumes.length === 1 ? `its volume ${spec.volume} is free` : `its volumes ${volumes.join(", ")} are free`;
   return {
     summary:
       subjects.length === 0
-        ? `${spec.member} has no instance, and its volume ${spec.volume} is free`
-        : `${spec.member} is off: ${subjects.length === 1 ? "instance" : "instances"} ${subjects.map(({ instance }) => instance).join(", ")} ${subjects.length === 1 ? "was" : "were"} terminated, and its volume ${spec.volume} is free`,
+        ? `${spec.member} has no instance, and ${free}`
+        : `${spec.member} is off: ${subjects.length === 1 ? "instance" : "instances"} ${subjects.map(({ instance }) => instance).join(", ")} ${subjects.length === 1 ? "was" : "were"} terminated, and ${free}`,
     seen: { instances: subjects, leader: guard.handedTo, endings: journalFile, volume: spec.volume },
   };
 }
@@ -125,10 +127,12 @@ async function readMemberView(
   const running = remaining.filter(({ state }) => state !== "shutting-down");
   const findings = [
     ...vpcFindings(vpcsNamed(facts, spec.from).length, spec.from),
-    ...volumeFindings(
-      facts,
-      spec,
-      running.filter(({ group }) => group === spec.group),
+    ...volumesOf(spec).flatMap((volume) =>
+      volumeFindings(
+        facts,
+        { ...spec, volume },
+        running.filter(({ group }) => group === spec.group),
+      ),
     ),
     ...groups.flatMap((group) => sizeFindings(group, [...subjects.values()])),
     ...names.flatMap((name) => [
@@ -149,19 +153,25 @@ async function readMemberView(
     groups,
     subjects: [...subjects.values()],
     running,
-    moved: own.find(({ vpcId, group }) => vpcId !== vpc?.id && group === spec.group),
+    moved: facts.instances.find(
+      ({ vpcId, group }) => vpcId !== vpc?.id && group === (spec.successor ?? spec.group),
+    ),
   };
 }
 
 function volumeFindings(facts: AwsFacts, spec: ReleaseSpec, running: readonly InstanceFacts[]): Finding[] {
   const volume = facts.volumes?.find(({ id }) => id === spec.volume);
   if (volume === undefined) return [volumeAbsent(spec)];
-  const findings = attachmentFindings(facts, volume, spec.group).filter(
+  const findings = attachmentFindings(facts, volume, spec.group, spec.successor).filter(
     ({ severity }) => severity === "refuse",
   );
   const idle = running.filter(({ id }) => !volume.attachments.some(({ instanceId }) => instanceId === id));
-  // A member that never started may have failed to attach the volume.
-  if (findings.length > 0 || spec.mayBeDown) return findings;
+  const handedOver = facts.instances.some(
+    ({ id, group }) =>
+      group === spec.successor && volume.attachments.some(({ instanceId }) => instanceId === id),
+  );
+  // A machine lacks the volume if its member never started, or if the group's owner launched it after the move.
+  if (findings.length > 0 || spec.mayBeDown || handedOver) return findings;
   return idle.map(({ id }) =>
     MEMBER_VOLUME(
       `volume ${spec.volume}`,
@@ -180,64 +190,6 @@ const subjectOf = (
   const node = nodes.find((one) => instanceIdOf(one) === id);
   return { node: node?.name ?? null, nodeUid: node?.uid ?? null, instance: id, group: group ?? "" };
 };
-
-/** The conditions that must hold before the member is touched, and again before its instance is terminated. */
-class StopGuard {
-  readonly #context: Context;
-  readonly #spec: ReleaseSpec;
-  readonly #aws: AwsSide;
-  readonly #etcd: Etcd;
-  readonly #fresh: FreshSnapshot;
-  /** The ID of the member that took over leadership. */
-  handedTo: string | null = null;
-
-  constructor(context: Context, spec: ReleaseSpec, aws: AwsSide, etcd: Etcd) {
-    this.#context = context;
-    this.#spec = spec;
-    this.#aws = aws;
-    this.#etcd = etcd;
-    this.#fresh = new FreshSnapshot(context, spec.fresh);
-  }
-
-  /**
-   * Throws Refusal unless the member can be stopped.
-   * @param handOver  also transfer leadership, because the member is about to stop
-   */
-  async requireStoppable(handOver = false): Promise<void> {
-    // A new snapshot can take a while, so the members are checked after it.
-    await this.#fresh.ensure();
-    const failure = `${this.#spec.member} was not stopped, because etcd cannot do without it now`;
-    await waitOrRefuse(this.#context, this.#spec.steady, failure, () => this.#look());
-    if (handOver) await this.#handOver();
-  }
-
-  async #look(): Promise<readonly Finding[]> {
-    const [aws, seen] = await Promise.all([this.#aws.facts(), readEtcd(this.#etcd, true)]);
-    const { voters, member, group, from, mayBeDown } = this.#spec;
-    return judge(
-      { inventory: NO_INVENTORY, aws, ...seen },
-      { condition: "member-movable", with: { voters, member, group, from, mayBeDown } },
-    );
-  }
-
-  /** If a leader simply stops, its followers and all writes wait for a whole election timeout. */
-  async #handOver(): Promise<void> {
-    const status = await this.#etcd.status();
-    const own = (await this.#etcd.members(status)).find(({ name }) => name === this.#spec.member)?.id;
-    const leader = status.find(({ isLeader }) => isLeader);
-    if (leader === undefined || leader.memberId !== own) return;
-    // Choose the most up-to-date follower. One exists, because the other members were just seen to be healthy.
-    const [next] = status
-      .filter(({ memberId, isLearner, errors }) => memberId !== own && !isLearner && errors.length === 0)
-      .sort((a, b) => b.raftIndex - a.raftIndex);
-    if (next === undefined) return;
-    this.#context.progress(
-      `${this.#spec.member} is the leader; transferring leadership to the member at ${next.endpoint}`,
-    );
-    await this.#etcd.moveLeader(leader.endpoint, next.memberId);
-    this.handedTo = next.memberId;
-  }
-}
 
 /** The spec for draining one node and terminating its instance. */
 const drainOf = ({ aws, from, acknowledge, fresh, timeoutSeconds, since, ...member }: ReleaseSpec) => ({

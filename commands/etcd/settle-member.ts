@@ -1,49 +1,26 @@
-/**
- * Rejoins a control-plane member that now runs on a different machine with the same volume (V11).
- *
- * Its data contains its ID and the member list, so it finds its peers and receives new entries over the connections
- * that it opens. The peers still dial its old address, so anything sent on their own connections is lost. That
- * includes the snapshot that it needs after a long absence (etcd, server/etcdserver/api/rafthttp/peer.go, `pick`).
- *
- * The peer URL is therefore updated as soon as the machine has an address, ideally before its etcd starts (etcd docs,
- * "Runtime reconfiguration": update advertise peer URLs first, then restart). A peer URL with a DNS name stays
- * unchanged, because the name points to the new address.
- */
+/** Waits for a control-plane member that now runs on a different machine with the same volumes (V11). */
 import type { V1Node } from "@kubernetes/client-node";
 import type { AwsFacts, InstanceFacts } from "../../analysis/aws.ts";
 import { judge } from "../../analysis/conditions/index.ts";
 import { MEMBER_VOLUME, attachmentFindings, keyRepair } from "../../analysis/conditions/members.ts";
-import { ETCD_OTHER, memberFindings } from "../../analysis/etcd/health.ts";
+import { inCluster } from "../../analysis/etcd/health.ts";
 import { groupsOf } from "../../analysis/etcd/machines.ts";
-import { peerUrlsAt } from "../../analysis/etcd/urls.ts";
-import { mixedVersionFindings } from "../../analysis/etcd/versions.ts";
 import { defineRule, describe, type Finding } from "../../analysis/finding.ts";
-import { hostOf } from "../../analysis/support/hosts.ts";
-import { didYouMean } from "../../analysis/support/suggest.ts";
-import { errorText } from "../../analysis/support/text.ts";
 import { instanceIdOf, vpcsNamed } from "../../analysis/vpc/select.ts";
 import { NO_INVENTORY } from "../../analysis/world.ts";
 import { markControlPlane } from "../../cluster/actions.ts";
 import type { AwsSide } from "../../cluster/aws/side.ts";
-import { ConnectError, expandHome } from "../../cluster/connect.ts";
-import { memberFacts, type EtcdEndpointStatus, type ListedMember } from "../../cluster/etcd/output.ts";
+import { expandHome } from "../../cluster/connect.ts";
 import { EtcdTool } from "../../cluster/etcd/tool.ts";
-import { throwIfStopped } from "../../cluster/interrupt.ts";
 import { nodeFacts } from "../../cluster/inventory.ts";
 import { isTransient, withRetries } from "../../cluster/retry.ts";
 import { runProcess } from "../../cluster/process.ts";
 import { withAws } from "../runtime/aws.ts";
 import { defineCommand, Refusal, type Context, type Outcome } from "../runtime/context.ts";
 import { holdsSteadily } from "../runtime/steady.ts";
+import { otherMemberships, volumesOf, type Etcd, type Membership } from "./clusters.ts";
 import { SettleMemberSpec } from "./member-specs.ts";
-import type { Etcd } from "./release-member.ts";
-
-const MEMBER_SILENT = defineRule({
-  code: "MEMBER-SILENT",
-  severity: "hold",
-  rule: "a moved member and its peers must answer before another member is stopped",
-  repair: "check etcd's log on the member's instance, and the security groups between the members",
-});
+import { Reconnection } from "./reconnect.ts";
 
 const MEMBER_NODE = defineRule({
   code: "MEMBER-NODE",
@@ -57,14 +34,6 @@ const API_NOT_READY = defineRule({
   severity: "hold",
   rule: "a moved member's API server must be ready before another member is stopped",
   repair: "ask that API server for the reason: kubectl get --raw '/readyz?verbose'",
-});
-
-const ETCD_UNKNOWN = defineRule({
-  code: "ETCD-UNKNOWN",
-  severity: "refuse",
-  rule: "a member that moves must be in etcd's member list",
-  repair:
-    "compare the config with `etcdctl member list`. A removed member cannot rejoin and must be replaced (docs/recovery.md)",
 });
 
 const MEMBER_NOT_BACK = defineRule({
@@ -83,7 +52,7 @@ export const settleMember = defineCommand({
   effect: "changes",
   spec: SettleMemberSpec,
   run: (context, spec) =>
-    withAws(context, { ...spec.aws, volumeIds: [spec.volume] }, (aws) => {
+    withAws(context, { ...spec.aws, volumeIds: volumesOf(spec) }, (aws) => {
       const etcd = new EtcdTool(spec.etcd, { signal: context.signal, aws });
       return rejoin(context, spec, aws, etcd, (address) => askReady(context, spec, address));
     }),
@@ -95,12 +64,16 @@ export async function rejoin(
   aws: AwsSide,
   etcd: Etcd,
   ready: AskReady,
+  others: readonly Membership[] = otherMemberships(spec, { signal: context.signal, aws }),
 ): Promise<Outcome> {
   const facts = await withRetries(context, () => aws.facts(), spec.steady.intervalSeconds * 1_000);
-  const state = new Rejoin({ context, spec, facts, aws, etcd, ready });
+  const main = new Reconnection(context, { ...spec, etcd });
+  const clusters = [main, ...others.map((one) => new Reconnection(context, { ...one, group: spec.group }))];
+  const state = new Rejoin({ context, spec, facts, aws, clusters, ready });
   const limits = { ...spec.steady, timeoutSeconds: spec.timeoutSeconds + spec.steady.timeoutSeconds };
   const { findings, looks } = await holdsSteadily(context, limits, () => state.look());
-  const { member, peerUrls, warnings } = state;
+  const { member, peerUrls } = main;
+  const warnings = clusters.flatMap((one) => inCluster(one.spec.cluster, one.warnings));
   for (const warning of warnings) context.progress(describe(warning));
   const seen = { member, peerUrls, looks, warnings };
   if (findings.length > 0 || member === null)
@@ -120,33 +93,19 @@ interface RejoinArgs {
   /** Read once at the start, because the VPCs do not change. */
   readonly facts: AwsFacts;
   readonly aws: AwsSide;
-  readonly etcd: Etcd;
+  readonly clusters: readonly Reconnection[];
   readonly ready: AskReady;
-}
-
-interface RejoinedMember {
-  readonly name: string;
-  /** Hexadecimal, like `clusterId`. */
-  readonly id: string;
-  readonly clusterId: string;
-  readonly address: string;
-  readonly instance: string;
 }
 
 class Rejoin {
   readonly #args: RejoinArgs;
-  /** The member as it was last seen. */
-  member: RejoinedMember | null = null;
-  /** The peer URLs that this run has set. */
-  peerUrls: readonly string[] = [];
-  warnings: readonly Finding[] = [];
 
   constructor(args: RejoinArgs) {
     this.#args = args;
   }
 
   async look(): Promise<readonly Finding[]> {
-    const { aws, facts, spec, ready } = this.#args;
+    const { aws, facts, spec, clusters, ready } = this.#args;
     const [instances, volumes] = await Promise.all([aws.instances(), aws.volumes()]);
     const now = { ...facts, instances, volumes };
     const machine = machineOf(now, spec, spec.group);
@@ -155,7 +114,8 @@ class Rejoin {
     const findings = machineFindings(now, spec, machine);
     // An instance has its address before it runs, so the peer URL can be updated early.
     if (machine === undefined || findings.some(({ severity }) => severity === "refuse")) return findings;
-    findings.push(...(await this.#etcdFindings(machine)));
+    const looks = clusters.map(async (one) => inCluster(one.spec.cluster, await one.look(machine)));
+    findings.push(...(await Promise.all(looks)).flat());
     if (findings.length > 0) return findings;
     const { id, privateIp: address } = machineOf(now, spec, spec.apiGroup ?? spec.group) ?? machine;
     const why = await ready(address);
@@ -191,55 +151,6 @@ class Rejoin {
       await aws.resize(name, 1);
     }
   }
-
-  /** An etcd error is a reason to wait. An error from AWS, which supplies the members' addresses, is thrown. */
-  async #etcdFindings(machine: InstanceFacts): Promise<readonly Finding[]> {
-    try {
-      return await this.#reconnect(machine);
-    } catch (error) {
-      if (error instanceof ConnectError) throw error;
-      throwIfStopped(this.#args.context.signal);
-      return [silent(this.#args.spec, `etcd cannot be queried: ${errorText(error).split("\n")[0] ?? ""}`)];
-    }
-  }
-
-  async #reconnect({ id: instance, privateIp: address }: InstanceFacts): Promise<readonly Finding[]> {
-    const { etcd, spec } = this.#args;
-    const status = await etcd.status();
-    // The process at its address may belong to another cluster, so only the peers are asked for the member list.
-    const others = status.filter(({ endpoint }) => hostOf(endpoint) !== address);
-    const [peer] = others;
-    if (peer === undefined) return [silent(spec, "no other member answers, so etcd has no quorum")];
-    const list = await etcd.list(others.map(({ endpoint }) => endpoint));
-    const listed = list.find(({ name }) => name === spec.member);
-    if (listed === undefined) return [notListed(spec, list)];
-    await this.#updatePeerUrls(listed, address, others);
-    const own = status.find(
-      ({ endpoint, memberId }) => hostOf(endpoint) === address || memberId === listed.id,
-    );
-    if (own === undefined) return [silent(spec, `does not answer at ${address}`)];
-    if (own.memberId !== listed.id || own.clusterId !== peer.clusterId)
-      return [wrongIdentity(spec, own, listed, peer)];
-    this.member = { name: spec.member, id: own.memberId, clusterId: own.clusterId, address, instance };
-    this.warnings = mixedVersionFindings(status);
-    const members = memberFacts(list, status);
-    const voters = members.filter(({ learner }) => !learner).length;
-    return memberFindings({ members, answers: status }, { voters });
-  }
-
-  async #updatePeerUrls(
-    listed: ListedMember,
-    address: string,
-    others: readonly EtcdEndpointStatus[],
-  ): Promise<void> {
-    const { context, etcd, spec } = this.#args;
-    const urls = peerUrlsAt(listed.peerURLs, address);
-    if (urls.join() === listed.peerURLs.join()) return;
-    const endpoints = others.filter(({ memberId }) => memberId !== listed.id).map(({ endpoint }) => endpoint);
-    context.progress(`updating the peer URL of ${spec.member} to ${urls.join(", ")}`);
-    await etcd.movePeer(listed.id, urls, endpoints);
-    this.peerUrls = urls;
-  }
 }
 
 /** Returns the group's instance once it has an address. Undefined unless there is exactly one. */
@@ -260,18 +171,22 @@ function machineFindings(
   spec: SettleMemberSpec,
   machine: InstanceFacts | undefined,
 ): Finding[] {
-  const { group, vpc, volume: id } = spec;
-  const volume = facts.volumes.find((one) => one.id === id);
-  const attached = volume?.attachments.some(
-    ({ instanceId, state }) => instanceId === machine?.id && state === "attached",
-  );
+  const { group, vpc } = spec;
   return [
     ...judge(
       { inventory: NO_INVENTORY, aws: facts },
       { condition: "members-in", with: { groups: [...groupsOf(spec)], vpc } },
     ),
-    ...(volume === undefined ? [] : attachmentFindings(facts, volume, group)),
-    ...(attached === true ? [] : [detached(id, machine, volume?.kmsKey)]),
+    ...volumesOf(spec).flatMap((id) => {
+      const volume = facts.volumes.find((one) => one.id === id);
+      const attached = volume?.attachments.some(
+        ({ instanceId, state }) => instanceId === machine?.id && state === "attached",
+      );
+      return [
+        ...(volume === undefined ? [] : attachmentFindings(facts, volume, group)),
+        ...(attached === true ? [] : [detached(id, machine, volume?.kmsKey)]),
+      ];
+    }),
   ];
 }
 
@@ -296,11 +211,6 @@ async function askReady(
 
 const READY_SECONDS = 5;
 
-const silent = ({ member, group }: SettleMemberSpec, why: string): Finding =>
-  MEMBER_SILENT(`etcd ${member}`, why, {
-    repair: `check etcd's log on the instance of Auto Scaling group ${group}, and the security groups between the members. An image with an older minor version of etcd does not start on this data`,
-  });
-
 const detached = (volume: string, machine: InstanceFacts | undefined, kmsKey: string | undefined): Finding =>
   MEMBER_VOLUME(`volume ${volume}`, `is not attached to ${machine?.id ?? "an instance of its member"}`, {
     severity: "hold",
@@ -313,28 +223,6 @@ const apiFinding = ({ member }: SettleMemberSpec, address: string, why: string):
   API_NOT_READY(`API server of ${member}`, why, {
     repair: `kubectl --server https://${address}:PORT get --raw '/readyz?verbose'`,
   });
-
-const notListed = ({ member }: SettleMemberSpec, list: readonly ListedMember[]): Finding => {
-  const names = list.map(({ name }) => name);
-  return ETCD_UNKNOWN(
-    `etcd ${member}`,
-    `is not a member${didYouMean(member, names)}; the members are: ${names.join(", ")}`,
-  );
-};
-
-const wrongIdentity = (
-  { member, volume }: SettleMemberSpec,
-  own: EtcdEndpointStatus,
-  listed: ListedMember,
-  peer: EtcdEndpointStatus,
-): Finding =>
-  ETCD_OTHER(
-    `etcd ${member}`,
-    `answers as member ${own.memberId} of cluster ${own.clusterId} instead of ${listed.id} of ${peer.clusterId}`,
-    {
-      repair: `it is not using the data on volume ${volume}: stop it, and check which data directory it was started with`,
-    },
-  );
 
 const notBack = ({ member, timeoutSeconds, steady }: SettleMemberSpec): Finding =>
   MEMBER_NOT_BACK(

@@ -101,6 +101,10 @@ export class Etcd {
     await this.#post(url, "maintenance/transfer-leadership", { targetID: to });
   }
 
+  async put(url: string, key: string, value: string): Promise<void> {
+    await this.#post(url, "kv/put", { key: base64(key), value: base64(value) });
+  }
+
   /** Every key at one revision, in order, page by page. */
   async *keys(url: string): AsyncGenerator<KeyValue> {
     let from = "\0";

@@ -8,15 +8,18 @@ import { motoClients, type MotoClients } from "../cloud/endpoint/clients.ts";
 import type { Cloud, Launched, MachinePrograms } from "../cloud/index.ts";
 import { Api, list, text } from "../cluster/api.ts";
 import { etcdUrl } from "../cluster/components.ts";
-import { LabError } from "../cluster/errors.ts";
+import { LabError, messageOf } from "../cluster/errors.ts";
 import { writeAtomic } from "../cluster/files.ts";
 import type { Lab } from "../cluster/index.ts";
 import { layoutOf, type Layout } from "../cluster/layout.ts";
 import { pkiOf } from "../cluster/pki.ts";
 import { requireState, type LabState } from "../cluster/state.ts";
+import { EtcdManager, isKopsControlPlane } from "./etcd-manager.ts";
 import { Etcd } from "./etcd.ts";
 import { memberFlags } from "./flags.ts";
-import { Machine, PORTS, type Site } from "./machine.ts";
+import { Machine, PORTS, type MachinePlan } from "./machine.ts";
+import { MAIN, type Member } from "./member.ts";
+import type { Site } from "./site.ts";
 import { leaveFirst } from "./take-over.ts";
 
 export { PORTS, type Machine } from "./machine.ts";
@@ -38,6 +41,7 @@ export class ControlPlane implements MachinePrograms {
   readonly #apiServer: string;
   readonly #state: LabState;
   readonly #aws: MotoClients;
+  readonly #manager: EtcdManager;
   readonly #site: Site;
   readonly #machines = new Map<string, Machine>();
   /** Ids of those that were switched off: one may be told of its boot after that. */
@@ -54,6 +58,7 @@ export class ControlPlane implements MachinePrograms {
     this.#apiServer = lab.apiServer;
     this.#state = state;
     this.#aws = motoClients(cloud.endpoint, cloud.region);
+    this.#manager = new EtcdManager(this.#aws.ec2);
     this.#progress = progress;
     this.etcd = etcd;
     this.#site = {
@@ -63,7 +68,8 @@ export class ControlPlane implements MachinePrograms {
       ec2: this.#aws.ec2,
       apiNames,
       progress,
-      voter: (except) => this.voter(except),
+      voter: (cluster, except) => this.voter(cluster, except),
+      clusters: new Set([MAIN]),
       joining: (work) => {
         const next = this.#joined.then(work, work);
         this.#joined = next.catch(() => undefined);
@@ -87,8 +93,27 @@ export class ControlPlane implements MachinePrograms {
 
   booted(launched: Launched): void {
     const flags = memberFlags(launched.userData);
-    if (flags === null || this.#gone.has(launched.id)) return;
-    const machine = new Machine(this.#site, launched, flags);
+    if (flags !== null) {
+      const { member: name, volume } = flags;
+      this.#run(launched, {
+        ...flags,
+        seats: volume === null ? [] : [{ cluster: MAIN, name, volume, port: PORTS.etcd }],
+      });
+    } else if (isKopsControlPlane(launched.userData)) void this.#runKops(launched);
+  }
+
+  async #runKops(launched: Launched): Promise<void> {
+    try {
+      const seats = await this.#manager.seats(launched);
+      this.#run(launched, { member: seats[0]?.name ?? "", seats, serves: true });
+    } catch (error) {
+      this.#site.problem(`${launched.id} runs no etcd: ${messageOf(error)}`);
+    }
+  }
+
+  #run(launched: Launched, plan: MachinePlan): void {
+    if (this.#gone.has(launched.id)) return;
+    const machine = new Machine(this.#site, launched, plan);
     this.#machines.set(launched.id, machine);
     void machine.run();
   }
@@ -118,14 +143,18 @@ export class ControlPlane implements MachinePrograms {
     return [...this.#problems];
   }
 
-  /** Client URL of a member that serves. */
-  async voter(except?: Machine): Promise<string | undefined> {
+  voters(cluster = MAIN): readonly Member[] {
+    return this.machines()
+      .flatMap(({ members }) => members)
+      .filter(({ seat, isVoter }) => isVoter && seat.cluster === cluster);
+  }
+
+  /** Client URL of a member that serves, other than `except`. */
+  async voter(cluster = MAIN, except?: string): Promise<string | undefined> {
     const urls = [
-      ...(this.#first ? [etcdUrl(this.#state)] : []),
-      ...this.machines()
-        .filter((one) => one !== except && one.isVoter)
-        .map((one) => one.etcdUrl),
-    ];
+      ...(this.#first && cluster === MAIN ? [etcdUrl(this.#state)] : []),
+      ...this.voters(cluster).map(({ url }) => url),
+    ].filter((url) => url !== except);
     for (const url of urls) if (await this.etcd.healthy(url)) return url;
     return undefined;
   }

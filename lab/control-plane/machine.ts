@@ -3,49 +3,30 @@
  * as a kubelet keeps static pods. What it needs it has from its user data, its volume and the cluster; killed at any moment it
  * goes on where it was.
  */
-import { existsSync } from "node:fs";
 import { mkdir, readFile, rm } from "node:fs/promises";
 import { resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { AttachVolumeCommand, type EC2Client } from "@aws-sdk/client-ec2";
+import { AttachVolumeCommand } from "@aws-sdk/client-ec2";
 import type { Launched } from "../cloud/index.ts";
 import { loopbackOf } from "../cloud/view.ts";
 import { exchange } from "../cluster/api.ts";
 import { issueForMachine, type MachinePairs } from "../cluster/certificates.ts";
-import { apiserverFlags, etcdFlags, etcdUrl, launchWith } from "../cluster/components.ts";
+import { apiserverFlags, etcdUrl, launchWith } from "../cluster/components.ts";
 import { LabError, messageOf } from "../cluster/errors.ts";
 import { isAlive } from "../cluster/identity.ts";
-import type { Layout } from "../cluster/layout.ts";
 import { pkiOf } from "../cluster/pki.ts";
 import { processOf, start, stop, type Launch } from "../cluster/process.ts";
-import type { LabState } from "../cluster/state.ts";
-import type { Etcd } from "./etcd.ts";
-import type { MemberFlags } from "./flags.ts";
+import { MAIN, Member, PEER_PORT, type Seat } from "./member.ts";
+import { LOOK_MS, type Site } from "./site.ts";
 
-/** What all machines of a control plane share. */
-export interface Site {
-  readonly layout: Layout;
-  readonly state: LabState;
-  readonly etcd: Etcd;
-  /** Of the lab's AWS endpoint: machines call it as their user data does. */
-  readonly ec2: EC2Client;
-  /** By which clients outside of the cluster know the API server. */
-  readonly apiNames: readonly string[];
-  readonly progress: (line: string) => void;
-  /** Client URL of a voter that serves, other than this machine's. */
-  readonly voter: (except: Machine) => Promise<string | undefined>;
-  /** Runs works one after the other: etcd takes one learner at a time. */
-  readonly joining: (work: () => Promise<void>) => Promise<void>;
-  /** Which API servers are ready has changed, or which etcd others go to. */
-  readonly changed: () => Promise<void>;
-  /** What must not happen on any machine. */
-  readonly problem: (text: string) => void;
+export interface MachinePlan {
+  readonly member: string;
+  /** The main cluster comes first. Empty if etcd runs on another machine. */
+  readonly seats: readonly Seat[];
+  readonly serves: boolean;
 }
 
-export const PORTS = { etcd: 2379, peer: 2380, api: 6443 } as const;
-const DEVICE = "/dev/xvdb";
-/** Between two looks at what runs; a kubelet takes a second or more to start a static pod that ended. */
-const LOOK_MS = 250;
+export const PORTS = { etcd: 2379, peer: PEER_PORT, api: 6443 } as const;
 /** After a refusal, until the same is tried again. */
 const AGAIN_MS = 500;
 /** Of one process that is told to end. An API server gives its open watches 2 s. */
@@ -66,38 +47,39 @@ export class Machine {
   /** As AWS has it; `host` is where it listens in the lab. */
   readonly address: string;
   readonly host: string;
+  readonly members: readonly Member[];
   readonly #site: Site;
   readonly #off = new AbortController();
   #starting: Promise<unknown> = Promise.resolve();
   #ending: Promise<void> | undefined;
-  #isVoter = false;
   #isReady = false;
   #halted = false;
 
-  constructor(site: Site, { id, privateIp }: Launched, { member, volume, serves }: MemberFlags) {
+  constructor(site: Site, { id, privateIp }: Launched, { member, seats, serves }: MachinePlan) {
     const host = loopbackOf(privateIp);
     if (host === undefined)
       throw new LabError(`${id} has the address ${privateIp}, which is none of the lab's`);
     this.#site = site;
     this.id = id;
     this.member = member;
-    this.volume = volume;
+    this.volume = seats[0]?.volume ?? null;
     this.serves = serves;
     this.address = privateIp;
     this.host = host;
+    this.members = seats.map((seat) => new Member(site, this, seat));
   }
 
   get etcdUrl(): string {
-    return `https://${this.host}:${PORTS.etcd}`;
+    return this.#main.url;
   }
 
   get apiUrl(): string {
     return `https://${this.host}:${PORTS.api}`;
   }
 
-  /** Its etcd is a member with a vote. */
+  /** It has a vote in the main etcd cluster. */
   get isVoter(): boolean {
-    return this.#isVoter;
+    return this.members[0]?.isVoter ?? false;
   }
 
   /** Its API server takes requests. */
@@ -111,14 +93,13 @@ export class Machine {
 
   /** Where etcd's data is: on the volume, which outlives the machine. */
   get dataDir(): string {
-    if (this.volume === null) throw new LabError(`${this.#name} has no volume`);
-    return resolve(this.#site.layout.volumes, this.volume, "etcd");
+    return this.#main.dataDir;
   }
 
   /** Never rejects; ends when the machine is off. */
   async run(): Promise<void> {
     try {
-      if (this.volume !== null) await this.#attach(this.volume);
+      for (const member of this.members) await this.#attach(member);
       const addresses = [this.host, this.address];
       const { layout, apiNames } = this.#site;
       const pairs = await issueForMachine(layout, { id: this.id, addresses, apiNames });
@@ -155,14 +136,18 @@ export class Machine {
     return `member ${this.member} on ${this.id}`;
   }
 
-  async #attach(volume: string): Promise<void> {
+  async #attach({ seat: { cluster, volume }, dataDir }: Member): Promise<void> {
     const { ec2, problem } = this.#site;
     for (let told = false; ; told = true) {
       this.#off.signal.throwIfAborted();
       try {
-        const input = { VolumeId: volume, InstanceId: this.id, Device: DEVICE };
+        const input = {
+          VolumeId: volume,
+          InstanceId: this.id,
+          Device: cluster === MAIN ? "/dev/xvdb" : "/dev/xvdc",
+        };
         await ec2.send(new AttachVolumeCommand(input));
-        await mkdir(this.dataDir, { recursive: true, mode: 0o700 });
+        await mkdir(dataDir, { recursive: true, mode: 0o700 });
         return;
       } catch (error) {
         // Two machines want one volume: whoever started this one did not wait for the end of the other.
@@ -191,94 +176,34 @@ export class Machine {
   /** One look at what should run, and the next step towards it. */
   async #look(pairs: MachinePairs): Promise<void> {
     const { layout, progress, state } = this.#site;
-    if (this.volume !== null) {
-      if (!(await this.#runs(this.#etcd))) {
+    for (const member of this.members) {
+      if (!(await this.runs(member.process))) {
         await this.#notReady();
-        this.#isVoter = false;
-        await this.#startEtcd(pairs);
+        member.isVoter = false;
+        await member.start(pairs);
       }
-      if (!this.#isVoter && !(await this.#vote())) return;
+      if (!member.isVoter && !(await member.vote())) return;
     }
     if (!this.serves) return;
-    if (!(await this.#runs(this.#apiserver))) {
+    if (!(await this.runs(this.#apiserver))) {
       await this.#notReady();
       // Without one of its own: where all members are reached.
       const etcd = this.volume === null ? etcdUrl(state) : this.etcdUrl;
       const place = { address: this.host, port: PORTS.api, etcdUrl: etcd, server: pairs.apiserver };
       const { file } = state.components["kube-apiserver"];
-      const flags = { ...apiserverFlags(layout, state, place), "goaway-chance": GOAWAY_CHANCE };
-      await this.#start(launchWith(this.#apiserver, file, flags));
+      const events = this.members.find(({ seat }) => seat.cluster === "events");
+      const flags = {
+        ...apiserverFlags(layout, state, place),
+        "goaway-chance": GOAWAY_CHANCE,
+        ...(events && { "etcd-servers-overrides": `/events#${events.url}` }),
+      };
+      await this.start(launchWith(this.#apiserver, file, flags));
     }
     if (!this.#isReady && (await this.#answers()) && !this.isOff()) {
       this.#isReady = true;
       await this.#site.changed();
       progress(`API server of ${this.#name} is ready`);
     }
-  }
-
-  async #startEtcd(pairs: MachinePairs): Promise<void> {
-    const peerUrl = `https://${this.host}:${PORTS.peer}`;
-    const self = `${this.member}=${peerUrl}`;
-    if (existsSync(resolve(this.dataDir, "member"))) await this.#startMember(pairs, peerUrl, self);
-    else
-      await this.#site.joining(async () => {
-        if (this.isOff()) return;
-        await this.#startMember(pairs, peerUrl, [...(await this.#admit(peerUrl)), self].join());
-        while (!this.isOff() && !(await this.#vote())) {
-          if (!(await this.#runs(this.#etcd))) throw new LabError("etcd ended before it was a voter");
-          await sleep(LOOK_MS);
-        }
-      });
-  }
-
-  /** Has the members that are there take it as a learner. Returns them as etcd wants them at its first start. */
-  async #admit(peerUrl: string): Promise<string[]> {
-    const { etcd, voter } = this.#site;
-    const url = await voter(this);
-    if (url === undefined) throw new LabError("no member answers that it could join");
-    const members = await etcd.members(url);
-    // Of a machine that ended between the two steps of a join: it would keep etcd from taking another learner.
-    for (const one of members.filter(({ name, isLearner }) => name === "" && isLearner))
-      await etcd.remove(url, one.id);
-    const others = members.filter(({ name }) => name !== "");
-    if (others.some(({ name }) => name === this.member))
-      throw new LabError(
-        `its volume is empty, but etcd has a member ${this.member}; remove that one first: etcdctl member remove`,
-      );
-    await etcd.addLearner(url, peerUrl);
-    return others.flatMap(({ name, peerUrls }) => peerUrls.map((one) => `${name}=${one}`));
-  }
-
-  #startMember(pairs: MachinePairs, peerUrl: string, initialCluster: string): Promise<void> {
-    const { layout, state } = this.#site;
-    const flags = etcdFlags(layout, state, {
-      name: this.member,
-      dataDir: this.dataDir,
-      clientUrl: this.etcdUrl,
-      peerUrl,
-      initialCluster,
-      joins: true,
-      server: pairs.etcdServer,
-      peer: pairs.etcdPeer,
-    });
-    return this.#start(launchWith(this.#etcd, state.components.etcd.file, flags));
-  }
-
-  /** Whether its etcd serves and has a vote by now; a learner is promoted as soon as etcd allows it. */
-  async #vote(): Promise<boolean> {
-    const { etcd } = this.#site;
-    if (!(await etcd.healthy(this.etcdUrl))) return false;
-    const { id } = await etcd.status(this.etcdUrl);
-    const url = (await this.#site.voter(this)) ?? this.etcdUrl;
-    const self = (await etcd.members(url)).find((one) => one.id === id);
-    // Refused until it is in sync with the leader.
-    if (self?.isLearner === true) await etcd.promote(url, id).catch(() => undefined);
-    this.#isVoter = self?.isLearner === false;
-    if (this.#isVoter) {
-      this.#site.progress(`${this.#name} is a voter at ${this.address}`);
-      if (!this.serves) await this.#site.changed();
-    }
-    return this.#isVoter;
   }
 
   async #answers(): Promise<boolean> {
@@ -289,20 +214,22 @@ export class Machine {
     return answer?.status === 200;
   }
 
-  get #etcd(): string {
-    return `etcd-${this.id}`;
+  get #main(): Member {
+    const [main] = this.members;
+    if (main === undefined) throw new LabError(`${this.#name} has no etcd`);
+    return main;
   }
 
   get #apiserver(): string {
     return `kube-apiserver-${this.id}`;
   }
 
-  async #runs(name: string): Promise<boolean> {
+  async runs(name: string): Promise<boolean> {
     const id = await processOf(this.#site.layout, name);
     return id !== undefined && (await isAlive(id));
   }
 
-  async #start(launch: Launch): Promise<void> {
+  async start(launch: Launch): Promise<void> {
     // From here to the start no other work runs: a machine that is off starts nothing.
     if (this.isOff() || this.#halted) return;
     const started = start(this.#site.layout, launch);
@@ -321,8 +248,10 @@ export class Machine {
     await this.#notReady();
     await this.#starting;
     await stop(layout, this.#apiserver, GRACE_MS);
-    await stop(layout, this.#etcd, GRACE_MS);
-    this.#isVoter = false;
+    for (const member of this.members) {
+      await stop(layout, member.process, GRACE_MS);
+      member.isVoter = false;
+    }
     if (this.isOff()) await rm(resolve(layout.pki, this.id), { recursive: true, force: true });
   }
 }

@@ -4,6 +4,7 @@
  */
 import { chmod } from "node:fs/promises";
 import { writeAtomic } from "../cluster/files.ts";
+import { NODE_TUNING } from "../engine/environment.ts";
 
 /**
  * Writes a script in place of a program. Commands call these often: without an address of the VPCs among the arguments
@@ -30,4 +31,27 @@ ${into.join("\n")}
 } 3>&1 | sed -u -E '${back}'
 exit "\${PIPESTATUS[0]}"
 `;
+}
+
+/**
+ * Gives `net.connect` the same route in the Node processes that start from now on, for the program's relay to etcd.
+ * @param path  where to write the CommonJS module that they preload
+ * @returns a function that ends this
+ */
+export async function routeNode(path: string, octets: readonly number[]): Promise<() => void> {
+  await writeAtomic(
+    path,
+    `const net = require("node:net");
+const { connect } = net;
+const routed = (host) => host.replace(/^10(?=\\.(${octets.join("|")})\\.)/, "127");
+net.connect = (to, ...rest) => connect(typeof to?.host === "string" ? { ...to, host: routed(to.host) } : to, ...rest);
+require("node:module").syncBuiltinESMExports();
+`,
+  );
+  const before = process.env["NODE_OPTIONS"];
+  process.env["NODE_OPTIONS"] = `${before ?? NODE_TUNING} --require=${JSON.stringify(path)}`;
+  return () => {
+    if (before === undefined) delete process.env["NODE_OPTIONS"];
+    else process.env["NODE_OPTIONS"] = before;
+  };
 }

@@ -12,6 +12,9 @@ export interface EnvironmentOptions {
 /** Of all labs: a second rehearsal begins with what the first one compiled. Gone with the packages. */
 const COMPILED = resolve(import.meta.dirname, "../../node_modules/.cache/compiled");
 
+/** The SDK takes a stack trace for each of its thousands of promises. Set NODE_OPTIONS yourself to see whole traces. */
+export const NODE_TUNING = "--stack-trace-limit=1 --max-semi-space-size=64";
+
 /**
  * The caller's environment without any PULUMI_* or AWS_* of the user's (their backend, account or passphrase must not
  * leak into a rehearsal), and with the lab's own.
@@ -29,8 +32,7 @@ export function engineEnvironment(
     // Host, providers, program and commands are node processes that load the same code again and again: with compiled
     // code kept on disk a small preview takes about a third less of processor time.
     NODE_COMPILE_CACHE: COMPILED,
-    // The SDK takes a stack trace for each of its thousands of promises. Set NODE_OPTIONS yourself to see whole traces.
-    NODE_OPTIONS: "--stack-trace-limit=1 --max-semi-space-size=64",
+    NODE_OPTIONS: NODE_TUNING,
     // The engine copies its whole state at every step: fewer collections, for more memory.
     GOGC: "400",
     GOMEMLIMIT: "1GiB",

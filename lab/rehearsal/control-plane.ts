@@ -12,6 +12,7 @@ import { layoutOf } from "../cluster/layout.ts";
 import { pkiOf } from "../cluster/pki.ts";
 import { buildControlPlane, type BuiltControlPlane, type MemberPlan } from "../control-plane/build.ts";
 import { ControlPlane, PORTS } from "../control-plane/index.ts";
+import { MAIN } from "../control-plane/member.ts";
 import type { ControlPlaneData } from "../report/data.ts";
 import { watchVoters, type VotersWatch } from "../watch/voters.ts";
 import { CLUSTER_TAG, NAMES, REGION } from "./vpc-config.ts";
@@ -136,54 +137,59 @@ const moveConfig = (members: readonly MemberPlan[], built: BuiltControlPlane) =>
   },
 });
 
+export interface WatchedMove {
+  readonly lab: VpcLab;
+  readonly controlPlane: ControlPlane;
+  /** Where outside clients call the API. */
+  readonly api?: { readonly name: string; readonly port: number };
+  readonly otherEtcd?: readonly string[];
+  /** Probes less often, to leave CPU time for other labs. */
+  readonly sparing?: boolean;
+}
+
 /** Observes the control plane from outside while it moves. */
 export class WatchedControlPlane {
-  readonly #members: number;
-  readonly #voters: VotersWatch;
+  readonly #voters: ReadonlyMap<string, VotersWatch>;
   readonly #api: ApiProbe;
 
-  private constructor(members: number, voters: VotersWatch, api: ApiProbe) {
-    this.#members = members;
+  private constructor(voters: ReadonlyMap<string, VotersWatch>, api: ApiProbe) {
     this.#voters = voters;
     this.#api = api;
   }
 
-  /** @param sparing  probes less often, to leave CPU time for other labs */
-  static async start(
-    cluster: Lab,
-    lab: VpcLab,
-    controlPlane: ControlPlane,
-    sparing = false,
-  ): Promise<WatchedControlPlane> {
+  static async start(cluster: Lab, move: WatchedMove): Promise<WatchedControlPlane> {
+    const { lab, controlPlane, otherEtcd = [], sparing = false } = move;
     const pki = pkiOf(layoutOf(cluster.dir));
     const read = (file: string): Promise<string> => readFile(file, "utf8");
-    const voters = await watchVoters({
-      ...(sparing && { everyMs: 500 }),
-      voters: () =>
-        controlPlane
-          .machines()
-          .filter((one) => one.isVoter)
-          .map(({ member, etcdUrl }) => ({ name: member, url: etcdUrl })),
-      tls: {
-        ca: await read(pki.etcdCa.cert),
-        cert: await read(pki.etcdClient.cert),
-        key: await read(pki.etcdClient.key),
-      },
-    });
+    const tls = {
+      ca: await read(pki.etcdCa.cert),
+      cert: await read(pki.etcdClient.cert),
+      key: await read(pki.etcdClient.key),
+    };
+    const watches = new Map<string, VotersWatch>();
+    for (const name of [MAIN, ...otherEtcd]) {
+      const voters = () => controlPlane.voters(name).map(({ seat, url }) => ({ name: seat.name, url }));
+      watches.set(name, await watchVoters({ ...(sparing && { everyMs: 500 }), voters, tls }));
+    }
     const api = await startApiProbe({
       ...(sparing && { every: { kept: 1_000, fresh: 2_000 } }),
-      name: API_NAME,
-      port: PORTS.api,
+      ...(move.api ?? { name: API_NAME, port: PORTS.api }),
       dns: lab.dataPlane.dns.resolver,
       ca: await read(pki.ca.cert),
       cert: await read(pki.admin.cert),
       key: await read(pki.admin.key),
     });
-    return new WatchedControlPlane(MEMBERS.length, voters, api);
+    return new WatchedControlPlane(watches, api);
   }
 
-  async end(): Promise<ControlPlaneData> {
+  /** Returns the observations by etcd cluster. */
+  async end(): Promise<ReadonlyMap<string, ControlPlaneData>> {
     const api = await this.#api.stop();
-    return { members: this.#members, voters: this.#voters.stop(), api };
+    return new Map(
+      [...this.#voters].map(([name, watch]) => [
+        name,
+        { members: MEMBERS.length, voters: watch.stop(), api },
+      ]),
+    );
   }
 }

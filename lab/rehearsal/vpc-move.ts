@@ -1,6 +1,7 @@
 /** The second half of plan `vpc`: the control plane moves, then all that the migration brought along goes. */
 import type { ControlPlane } from "../control-plane/index.ts";
-import { compareKeys, readKeys } from "../control-plane/keys.ts";
+import { compareKeys, readKeys, type Keys } from "../control-plane/keys.ts";
+import { MAIN } from "../control-plane/member.ts";
 import { quorumLost } from "../report/control-plane.ts";
 import type { ControlPlaneData } from "../report/data.ts";
 import type { Bench } from "./bench.ts";
@@ -9,6 +10,7 @@ import {
   WatchedControlPlane,
   type GrownControlPlane,
   type MoveRehearsal,
+  type WatchedMove,
 } from "./control-plane.ts";
 import { leftovers } from "./leftovers.ts";
 import type { Report } from "./report.ts";
@@ -26,37 +28,53 @@ export async function rehearseMove(bench: Bench, report: Report, move: MoveRehea
   });
   if (grown === undefined) return;
   const { controlPlane, config } = grown;
-  const before = await readKeys(controlPlane.etcd, (await controlPlane.voter()) ?? "");
   await bench.configure({ ...bench.config, vpc: { ...(bench.config["vpc"] as object), ...config } });
   await report.step("three members", "make adopt", () => bench.adopt());
-  const watched = await WatchedControlPlane.start(bench.lab, lab, controlPlane, move.forwardOnly);
-  try {
+  await judgeMove(bench, report, { lab, controlPlane, sparing: move.forwardOnly }, async () => {
     const walk = new Walk(bench, report, traffic, move.forwardOnly);
     await walk.after("retired", "control-plane");
     if (!move.forwardOnly) await refusedMoves(bench, report, controlPlane);
     await walk.after("control-plane");
+  });
+  await report.step("finished", "nothing of the migration is left, in the state or in AWS", () =>
+    leftovers(bench, lab),
+  );
+}
+
+/** Watches the control plane during `work`, then judges the API calls, the volumes, and each etcd cluster's quorum and keys. */
+export async function judgeMove(
+  bench: Bench,
+  report: Report,
+  move: WatchedMove,
+  work: () => Promise<void>,
+): Promise<void> {
+  const { controlPlane, otherEtcd = [] } = move;
+  const keysOf = async (cluster: string) =>
+    readKeys(controlPlane.etcd, (await controlPlane.voter(cluster)) ?? "");
+  const before = new Map<string, Keys>();
+  for (const cluster of [MAIN, ...otherEtcd]) before.set(cluster, await keysOf(cluster));
+  const watched = await WatchedControlPlane.start(bench.lab, move);
+  try {
+    await work();
   } finally {
-    const seen = await watched.end();
-    report.seenOfControlPlane(seen);
-    await report.step("etcd", "never without a quorum", () => Promise.resolve(quorumVerdict(seen)));
-    await report.step("API", "calls from outside, none failed, nothing lost", () =>
-      Promise.resolve(apiVerdict(seen)),
-    );
-    await report.step("etcd", "every key written before the move still exists", async () => {
-      const after = await readKeys(controlPlane.etcd, (await controlPlane.voter()) ?? "");
-      const { same, changed, replaced, lost, before: all } = compareKeys(before, after, MIGRATION_KEYS);
-      if (lost.length > 0) throw new Error(`${lost.length} of ${all} keys are lost:\n${lost.join("\n")}`);
-      return `${all} keys: ${same} the same, ${changed.length} with a new value, ${replaced.length} of pods, events and the like gone; none lost`;
-    });
+    for (const [cluster, seen] of await watched.end()) {
+      const subject = cluster === MAIN ? "etcd" : `etcd ${cluster}`;
+      if (cluster === MAIN) report.seenOfControlPlane(seen);
+      await report.step(subject, "never without a quorum", () => Promise.resolve(quorumVerdict(seen)));
+      if (cluster === MAIN)
+        await report.step("API", "calls from outside, none failed, nothing lost", () =>
+          Promise.resolve(apiVerdict(seen)),
+        );
+      await report.step(subject, "every key written before the move still exists", async () =>
+        keysVerdict(before.get(cluster), await keysOf(cluster)),
+      );
+    }
     await report.step("volumes", "never requested by two machines", () => {
       const problems = controlPlane.problems();
       if (problems.length > 0) throw new Error(problems.join("\n"));
       return Promise.resolve("no problem");
     });
   }
-  await report.step("finished", "nothing of the migration is left, in the state or in AWS", () =>
-    leftovers(bench, lab),
-  );
 }
 
 /** Moves that would cost the quorum or a member, tried on the cluster as it is: none changes anything. */
@@ -85,10 +103,14 @@ async function refusedMoves(bench: Bench, report: Report, controlPlane: ControlP
 }
 
 /** An address that never answers. */
-const LEARNER = "https://127.0.0.1:1";
+export const LEARNER = "https://127.0.0.1:1";
 
-/** What the program itself removes from the cluster in these stages. */
-const MIGRATION_KEYS: readonly string[] = [];
+function keysVerdict(before: Keys | undefined, after: Keys): string {
+  if (before === undefined || before.size === 0) throw new Error("no key was read before the move");
+  const { same, changed, replaced, lost, before: all } = compareKeys(before, after);
+  if (lost.length > 0) throw new Error(`${lost.length} of ${all} keys are lost:\n${lost.join("\n")}`);
+  return `${all} keys: ${same} the same, ${changed.length} with a new value, ${replaced.length} of pods, events and the like gone; none lost`;
+}
 
 function quorumVerdict(seen: ControlPlaneData): string {
   const { looks } = seen.voters;

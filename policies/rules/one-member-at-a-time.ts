@@ -1,9 +1,13 @@
+import { z } from "zod";
 import { isMemberGroup, RELEASE } from "../../analysis/engine/members.ts";
 import { groupsOf, MemberGroups } from "../../analysis/etcd/machines.ts";
 import { commandsOf, commandLabel, undecidedDocuments, type DocumentedCommand } from "../documents.ts";
 import { readText } from "../reading.ts";
 import { violation, type Rule, type Verdict } from "../rule.ts";
 import type { StackView } from "../view.ts";
+
+/** In copy mode, `successor` is the group that launches the next machine. */
+const Release = MemberGroups.extend({ successor: z.string().optional() });
 
 export const oneMemberAtATime: Rule = {
   name: "one-member-at-a-time",
@@ -32,16 +36,20 @@ export const oneMemberAtATime: Rule = {
 };
 
 function orderVerdicts(stack: StackView, release: DocumentedCommand): Verdict[] {
-  const member = MemberGroups.safeParse(release.document.spec);
+  const member = Release.safeParse(release.document.spec);
   if (!member.success) return [];
   const groups = groupsOf(member.data);
   return stack.resources
-    .filter((one) => isMemberGroup(one) && groups.includes(readText(one, "name").text ?? ""))
+    .filter((one) => {
+      if (one.type !== "aws:autoscaling/group:Group") return false;
+      const name = readText(one, "name").text ?? "";
+      return name === member.data.successor || (isMemberGroup(one) && groups.includes(name));
+    })
     .filter((group) => !stack.dependsOn(group, release.resource))
     .map((group) =>
       violation(
         group,
-        `group '${group.name}' does not wait for ${commandLabel(release)}, so it may terminate a machine that the other members need`,
+        `group '${group.name}' does not wait for ${commandLabel(release)}, so it may ${isMemberGroup(group) ? "terminate a machine that the other members need" : "launch a second machine for the same volumes"}`,
       ),
     );
 }

@@ -2,7 +2,8 @@
 import type { Member } from "../../analysis/etcd/facts.ts";
 import { memberFacts, type EtcdEndpointStatus, type ListedMember } from "../../cluster/etcd/output.ts";
 import type { Outcome } from "../../commands/runtime/context.ts";
-import { release, type Etcd } from "../../commands/etcd/release-member.ts";
+import type { Etcd } from "../../commands/etcd/clusters.ts";
+import { release } from "../../commands/etcd/release-member.ts";
 import { rejoin, type AskReady } from "../../commands/etcd/settle-member.ts";
 import type { ReleaseSpec, SettleMemberSpec } from "../../commands/etcd/member-specs.ts";
 import { FakeCluster } from "../cluster/fake-cluster.ts";

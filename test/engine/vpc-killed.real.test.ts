@@ -216,7 +216,7 @@ describe("the control plane's move", () => {
     await bench.adopt();
     ids = await memberIds(controlPlane);
     keys = await readKeys(controlPlane.etcd, (await controlPlane.voter()) ?? "");
-    watched = await WatchedControlPlane.start(bench.lab, lab, controlPlane);
+    watched = await WatchedControlPlane.start(bench.lab, { lab, controlPlane });
   });
 
   it.each(MOVE_STAGES)("goes through stage %s, with a fault where it is delicate", async (stage) => {
@@ -234,7 +234,8 @@ describe("the control plane's move", () => {
   });
 
   it("has cost no quorum, no write and no member, and no volume was wanted twice", async () => {
-    const seen = await watched.end();
+    const [seen] = (await watched.end()).values();
+    if (seen === undefined) throw new Error("etcd was not watched");
     expect(quorumLost(seen)).toBeNull();
     expect(seen.api.lost).toEqual([]);
     // The API server beside a dead etcd refuses what it is sent, until its load balancer has noticed.

@@ -33,6 +33,7 @@ export function commandsOf(
   const frame = {
     since: 7,
     world,
+    commands: [],
     command: (command: string, spec: Spec, options: Spec = {}) => {
       commands.push({ command, spec: JSON.parse(JSON.stringify(spec)) as Spec, options });
       return { stdout: command, resource: command };

@@ -77,3 +77,11 @@ test("only a member's group may go before its replacement is there", () => {
   const workers = resource({ ...group("a"), urn: urn("aws:autoscaling/group:Group", "workers") });
   expect(reportsOf(rule, [group("a"), workers]).map(({ at }) => at)).toEqual(["workers"]);
 });
+
+test("the copy of a member's group must wait for its release", () => {
+  const release = released("a", { spec: { group: "prod-a", successor: "copy" } });
+  const copy = (...dependencies: string[]) =>
+    resource({ urn: urn("aws:autoscaling/group:Group", "copy"), props: { name: "copy" }, dependencies });
+  expect(judge(release, copy(release.urn))).toEqual([]);
+  expect(judge(release, copy()).join()).toContain("a second machine for the same volumes");
+});

@@ -3,28 +3,14 @@ import { etcdNameOf } from "../../../analysis/vpc/config-control-plane.ts";
 import type { MoveConfig } from "../../../config/vpc-control-plane.ts";
 import { toBalancer, type Destination } from "../balancer-requirements.ts";
 import type { Settings } from "../settings.ts";
+import { IN_CLUSTER_NAME, memberStage, type Member, type Members } from "./member.ts";
 
-/** One etcd member and one API server, on the same machine or on separate ones. */
-export interface Member {
-  readonly name: string;
-  /** The stage in which it moves. */
-  readonly stage: string;
-  /** Its name in `etcdctl member list`. */
-  readonly etcd: string;
-  readonly zone: string;
-  /** Name of the Auto Scaling group and launch template of the API server's machine, in both VPCs. */
-  readonly group: string;
-  /** Name of the group and template of etcd's machine, which has the volume. Equals `group` if there is only one machine. */
-  readonly etcdGroup: string;
-  /** The member's one or two groups. Each has one machine. */
-  readonly groups: readonly string[];
-  readonly volume: string;
-}
+export type { Member };
 
 /** The API's names point to its load balancer or to the first member. */
 export type ApiTarget = "balancer" | "member";
 
-export interface MoveSettings {
+export interface MoveSettings extends Members {
   readonly settings: Settings;
   readonly move: MoveConfig;
   /** In the order in which they move. */
@@ -50,6 +36,9 @@ export function moveSettingsOf(settings: Settings): MoveSettings | null {
     settings,
     move,
     members,
+    voters: members.length,
+    groups: members.flatMap(({ groups }) => groups),
+    apiServer: { port: controlPlane.apiPort, serverName: move.api.names[0] ?? IN_CLUSTER_NAME },
     first,
     zoneId: move.api.zoneId ?? dns.zoneId,
     destinations: {
@@ -64,5 +53,5 @@ export const membersOf = (move: MoveConfig): Member[] =>
   move.members.map((member) => {
     const { name, group, etcdGroup = group } = member;
     const groups = [...new Set([group, etcdGroup])];
-    return { ...member, stage: `member-${name}`, etcd: etcdNameOf(member), etcdGroup, groups };
+    return { ...member, stage: memberStage(name), etcd: etcdNameOf(member), etcdGroup, groups };
   });

@@ -10,13 +10,13 @@ export const apiAddress = stage({
       `the address of member ${first.name} instead of load balancer ${api.loadBalancer}`,
     ),
   gate: ({ need, first }) => [
-    need.membersIn([first], "new"),
+    need.member.runIn([first], "new"),
     need.etcdHealthy(),
     need.apiClientsAllowed(),
     need.apiPointsTo("balancer", "member"),
   ],
   after: (run) => run.waitForDns("member"),
-  check: ({ need, first }) => [need.apiPointsTo("member"), need.membersIn([first], "new")],
+  check: ({ need, first }) => [need.apiPointsTo("member"), need.member.runIn([first], "new")],
   sideEffects: ({ config, move: { api }, members, first }) => [
     `until '${members[1]?.stage ?? ""}' is done, only the API server of member ${first.name} answers requests to ${api.names.join(", ")}. If it fails, external clients lose the API; pods still reach it through Service kubernetes.default`,
     `until 'api-name' is done, the names point to a temporary A record, ${firstMemberHost(api.names)}`,

@@ -6,7 +6,7 @@ export const apiBalancer = stage({
     `Creates load balancer ${move.api.loadBalancer} in ${config.new.name}, with a target group, a listener and a separate security group. The machines that have moved register with it.`,
   gate: ({ need, first }) => [
     need.apiBalancerGone(),
-    need.membersIn([first], "new"),
+    need.member.runIn([first], "new"),
     need.apiPointsTo("member"),
     need.membersCanRegister([first]),
   ],
@@ -14,6 +14,6 @@ export const apiBalancer = stage({
   back: {
     does: ({ config }) =>
       `the load balancer in ${config.new.name} is deleted, with its target group, listener and security group`,
-    gate: ({ need, first }) => [need.apiPointsTo("member"), need.membersIn([first], "new")],
+    gate: ({ need, first }) => [need.apiPointsTo("member"), need.member.runIn([first], "new")],
   },
 });

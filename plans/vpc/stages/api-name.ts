@@ -16,7 +16,7 @@ export const apiName = stage({
   ],
   back: {
     does: ({ first }) => restoresDns(`the address of member ${first.name}`),
-    gate: ({ need, first }) => [need.membersIn([first], "new")],
+    gate: ({ need, first }) => [need.member.runIn([first], "new")],
     after: (run) => run.waitForDns("member"),
   },
 });

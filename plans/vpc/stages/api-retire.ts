@@ -6,7 +6,11 @@ export const apiRetire = stage({
   deletes: true,
   does: ({ config, move }) =>
     `Deregisters the machines from load balancer ${move.api.loadBalancer} in ${config.old.name}, and deletes it with its target group and listener.`,
-  gate: ({ need, first }) => [need.apiPointsTo("member"), need.membersIn([first], "new"), need.etcdHealthy()],
+  gate: ({ need, first }) => [
+    need.apiPointsTo("member"),
+    need.member.runIn([first], "new"),
+    need.etcdHealthy(),
+  ],
   conflicts: ({ conflicts }) => conflicts.apiBalancer({ deletedAt: "api-retire", ifProtected: "refuse" }),
   check: ({ need }) => [need.noApiTargets(), need.apiBalancerIdle(), need.apiPointsTo("member")],
   sideEffects: ({ move }) => [
@@ -18,7 +22,7 @@ export const apiRetire = stage({
       `the load balancer, target group and listener are created again in ${config.old.name}, without a security group, and the old machines register. They become healthy only if security group ${oldSecurityGroup} allows ${config.old.cidrs.join(", ")} on port ${config.controlPlane.apiPort}`,
     gate: ({ need, members, first }) => [
       need.apiPointsTo("member"),
-      need.membersIn([first], "new"),
+      need.member.runIn([first], "new"),
       need.membersCanRegister(members),
     ],
   },

@@ -8,7 +8,7 @@ export const controlPlaneMoved = stage({
   gate: ({ need }) => [need.oldSecurityGroupGone()],
   check: ({ need, members }) => [
     need.oldSecurityGroupGone(),
-    need.membersIn(members, "new"),
+    need.member.runIn(members, "new"),
     need.etcdHealthy(),
     need.apiTargets(members.length),
     need.apiPointsTo("balancer"),

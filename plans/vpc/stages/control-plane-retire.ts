@@ -7,12 +7,12 @@ export const controlPlaneRetire = stage({
   does: ({ config, oldSecurityGroup }) =>
     `Deletes security group ${oldSecurityGroup} of the old machines in ${config.old.name}, and the rules that reference it.`,
   gate: ({ need, members }) => [
-    need.membersIn(members, "new"),
+    need.member.runIn(members, "new"),
     need.etcdHealthy(),
     need.apiTargets(members.length),
     need.oldSecurityGroupUnused(),
   ],
-  check: ({ need, members }) => [need.membersIn(members, "new"), need.etcdHealthy()],
+  check: ({ need, members }) => [need.member.runIn(members, "new"), need.etcdHealthy()],
   sideEffects: [deletionVerifiedBy("control-plane-moved")],
   back: {
     impossible: ({ config }) =>

@@ -12,21 +12,19 @@ export function moveMember(member: Member, moved: number) {
       `Moves control plane member ${member.name}: terminates its ${separateEtcd ? "machines" : "machine"} in ${config.old.name}${separateEtcd ? ", the API server's before etcd's, and launches new ones" : " and launches a new one"} in ${config.new.name}, in ${member.zone}. The member keeps its volume, and so its identity in etcd.`,
     gate: ({ need, members }) => [
       need.peeringActive(),
-      need.memberMovable(member, "old"),
-      need.memberVolume(member),
-      need.memberDrainable(member, "old"),
+      ...need.member.releasable(member, "old"),
       need.apiTargets(serving(members)),
       need.apiPointsTo("balancer"),
-      need.memberCanRestart(member),
+      need.member.canRestart(member),
     ],
     forecast: ({ forecast }, world) => forecast.memberDrain(world, member),
     before: (run) => run.releaseMember(member, "old"),
     after: (run) => run.waitForMember(member, "new"),
     check: ({ need, members }) => [
       need.etcdHealthy(),
-      need.membersIn(members.slice(0, moved + 1), "new"),
-      ...(moved + 1 < members.length ? [need.membersIn(members.slice(moved + 1), "old")] : []),
-      need.memberVolume(member),
+      need.member.runIn(members.slice(0, moved + 1), "new"),
+      ...(moved + 1 < members.length ? [need.member.runIn(members.slice(moved + 1), "old")] : []),
+      ...need.member.volumes(member),
       need.apiTargets(moved === 0 ? serving(members) : moved + 1),
     ],
     sideEffects: ({ move, members, first }) => [
@@ -43,18 +41,16 @@ export function moveMember(member: Member, moved: number) {
       does: ({ config }) =>
         `the member moves back, whatever state it is in: ${separateEtcd ? "its machines are terminated, and new ones are" : "its machine is terminated, and a new one is"} launched in ${config.old.name} with the same volume`,
       gate: ({ need, members }) => [
-        need.memberMovable(member, "new", { mayBeDown: true }),
-        need.memberVolume(member),
-        need.memberDrainable(member, "new"),
+        ...need.member.releasable(member, "new", { mayBeDown: true }),
         need.apiTargets(serving(members)),
-        need.memberCanRestart(member),
+        need.member.canRestart(member),
       ],
       // Going back is the remedy for a member that does not come up.
       before: (run) => run.releaseMember(member, "new", { mayBeDown: true }),
-      after: (run) => {
+      after: (run, { move }) => {
         run.waitForMember(member, "old");
         // An interrupted move may have deregistered a machine that then stayed, and nothing else registers it again.
-        run.widenTargets();
+        run.widenTargets(move.api);
       },
     },
   });

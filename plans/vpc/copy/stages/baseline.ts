@@ -1,0 +1,24 @@
+import { stage } from "../stage.ts";
+
+export const baseline = stage({
+  name: "baseline",
+  does: ({ config }) =>
+    `Reads the workers, load balancers and DNS records of ${config.old.name}, and refuses what the plan cannot move. Nothing is imported.`,
+  gate: ({ need, fit, controlPlaneFit }) => [
+    fit.oldVpc(),
+    ...fit.groups(),
+    ...fit.ingresses(),
+    ...fit.names("dns"),
+    ...fit.nothingForgotten(),
+    ...need.controlPlaneGroup(),
+    need.nodesReady("old"),
+    ...need.serving("old"),
+    need.canTerminate("old", "drain"),
+    need.etcdHealthy(),
+    ...controlPlaneFit,
+  ],
+  after: (run) => run.inventory(),
+  check: ({ need }) => [need.nodesReady("old"), ...need.serving("old")],
+  rereads: true,
+  back: { does: "nothing was changed" },
+});
