@@ -20,6 +20,10 @@ import { retireMachines } from "./machines/retire.ts";
 import { verifyImage } from "./machines/verify-image.ts";
 import { cordon, uncordon } from "./nodes/cordon.ts";
 import { taintWorkers } from "./nodes/taint-workers.ts";
+import { markWorkers } from "./nodes/mark-workers.ts";
+import { holdGroups } from "./owner/hold-groups.ts";
+import { ownerReport } from "./owner/owner-report.ts";
+import { switchDns } from "./dns/switch-dns.ts";
 import type { CommandDefinition } from "./runtime/context.ts";
 import { moveIngress } from "./traffic/move-ingress/index.ts";
 import { narrowTargets, widenTargets } from "./traffic/targets.ts";
@@ -34,13 +38,16 @@ const ALL = [
   drain,
   drainWorkers,
   gate,
+  holdGroups,
   inventory,
   joinMember,
   leaveMember,
   listKept,
+  markWorkers,
   moveIngress,
   moveVolumes,
   narrowTargets,
+  ownerReport,
   pin,
   planDocuments,
   releaseMember,
@@ -54,6 +61,7 @@ const ALL = [
   settleNames,
   settleTokens,
   snapshot,
+  switchDns,
   taintWorkers,
   tryEndpoint,
   uncordon,

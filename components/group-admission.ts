@@ -13,6 +13,11 @@ export interface AdmittedGroup {
    * Load Balancer, whose targets see the clients' addresses (Elastic Load Balancing, "Target security groups").
    */
   readonly clients?: { readonly port: number; readonly cidrs: readonly string[] };
+  /**
+   * Also allows all TCP and UDP ports as ranges. `kops update --prune` revokes foreign rules for all protocols from the control plane's group,
+   * but leaves ranges alone (kubernetes/kops, awstasks/securitygroup.go, PortRemovalRule).
+   */
+  readonly portRanges?: boolean;
 }
 
 export interface GroupAdmissionArgs {
@@ -46,12 +51,18 @@ export class GroupAdmission extends pulumi.ComponentResource {
         },
         childOf(this, opts),
       );
-    const allow = (to: AdmittedGroup, from: AdmittedGroup): aws.SecurityGroupIngressRule =>
-      rule(to, from.name, {
+    const allow = (to: AdmittedGroup, from: AdmittedGroup): aws.SecurityGroupIngressRule[] => {
+      const source = {
         referencedSecurityGroupId: from.securityGroupId,
-        ipProtocol: "-1",
         description: "Members of the other group",
-      });
+      };
+      return [
+        rule(to, from.name, { ...source, ipProtocol: "-1" }),
+        ...(to.portRanges === true ? ["tcp", "udp"] : []).map((ipProtocol) =>
+          rule(to, `${from.name}-${ipProtocol}`, { ...source, ipProtocol, fromPort: 1, toPort: 65_535 }),
+        ),
+      ];
+    };
     const clients = args.groups.flatMap((to) => {
       const { port, cidrs } = to.clients ?? { port: 0, cidrs: [] };
       return cidrs.map((cidrIpv4) =>
@@ -64,7 +75,10 @@ export class GroupAdmission extends pulumi.ComponentResource {
         }),
       );
     });
-    this.resources = [...others.flatMap((other) => [allow(first, other), allow(other, first)]), ...clients];
+    this.resources = [
+      ...others.flatMap((other) => [...allow(first, other), ...allow(other, first)]),
+      ...clients,
+    ];
     this.registerOutputs({});
   }
 }

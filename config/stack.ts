@@ -11,6 +11,9 @@ import { FilePath, ruled } from "./scalars.ts";
 import { ServerConfig } from "./server.ts";
 import { partialConfigFindings } from "./partial.ts";
 import { UpgradeConfig } from "./upgrade.ts";
+import { COPY_RULES } from "../analysis/vpc/copy/config-findings.ts";
+import { CopyConfig } from "./vpc-copy.ts";
+import { meansCopy } from "./vpc-mode.ts";
 import { VpcConfig } from "./vpc.ts";
 
 const CONFIG_SECRET = defineRule({
@@ -76,7 +79,7 @@ export interface UpgradeStackConfig extends CommonConfig {
 
 export interface VpcStackConfig extends CommonConfig {
   readonly plan: "vpc";
-  readonly vpc: VpcConfig;
+  readonly vpc: VpcConfig | CopyConfig;
 }
 
 export type StackConfig = ServerStackConfig | UpgradeStackConfig | VpcStackConfig;
@@ -116,7 +119,8 @@ export function parseStackConfig(
     } else input[key] = text;
   }
   const broken = new Set(problems.map((problem) => problem.subject));
-  const parsed = parseStrict(Common, input, "");
+  const copies = meansCopy(input["vpc"]);
+  const parsed = parseStrict(copies ? Common.extend({ vpc: CopyConfig }) : Common, input, "");
   if (!parsed.ok) {
     problems.push(
       ...parsed.problems
@@ -143,7 +147,9 @@ export function parseStackConfig(
     // For a well-formed config, the plan applies these rules itself and also reports their warnings.
     const acrossSettings =
       plan === "vpc"
-        ? partialConfigFindings(VpcConfig, input[plan], vpcConfigRules())
+        ? copies
+          ? partialConfigFindings(CopyConfig, input[plan], COPY_RULES)
+          : partialConfigFindings(VpcConfig, input[plan], vpcConfigRules())
         : plan === "server"
           ? partialConfigFindings(ServerConfig, input[plan], SERVER_RULES)
           : [];

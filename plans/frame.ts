@@ -39,6 +39,8 @@ export interface FrameArgs {
 }
 
 export interface CommandOptions {
+  /** Tells apart several runs of one command in a stage. */
+  readonly label?: string;
   readonly irreversible?: boolean;
   /** The nodes that the command touches. It is bound to the UIDs that the first stage recorded. */
   readonly nodes?: readonly string[];
@@ -105,13 +107,13 @@ export class StageFrame {
     this.#done.push(...resources);
   }
 
-  /** Declares a command. Its resource is named after the stage and the command, so a stage can run each command only once. */
+  /** Declares a command. Its resource is named after the stage, the command and its label. */
   command(
     command: string,
     spec: Readonly<Record<string, unknown>>,
     options: CommandOptions = {},
   ): ClusterCommand {
-    const name = `${this.#options.prefix ?? ""}${this.stage.name}-${command}`;
+    const name = `${this.#options.prefix ?? ""}${this.stage.name}-${command}${options.label === undefined ? "" : `-${options.label}`}`;
     const declared = declareCommand(this.#args, this.stage.name, name, command, spec, {
       history: this.#options.history,
       options,

@@ -2,7 +2,7 @@
 import type * as kubernetes from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import type { Finding } from "../analysis/finding.ts";
-import type { World } from "../analysis/world.ts";
+import type { Need, World } from "../analysis/world.ts";
 import type { Reads } from "../cluster/world.ts";
 import type { CarriedFacts } from "./facts.ts";
 import type { FrameArgs } from "./frame.ts";
@@ -14,6 +14,8 @@ export interface Plan {
   readonly verify: FrameArgs["verify"];
   /** How to reach everything that the requirements read besides the inventory. */
   readonly reads: Reads;
+  /** The parts of the world that `declare` needs at every stage. */
+  readonly declareNeeds?: readonly Need[];
   /** Only one stage may be undone at a time, because the resource changes are safe only in that order. */
   readonly backOneByOne: boolean;
   /**

@@ -1,5 +1,6 @@
 /** Selects the plan that the config names. */
 import type { StackConfig } from "../config/stack.ts";
+import { isCopy } from "../config/vpc-mode.ts";
 import type { PlanDefinition } from "./plan.ts";
 
 /** Plans are imported lazily, because the AWS package alone takes half a second to load. */
@@ -10,6 +11,8 @@ export async function planOf(config: StackConfig): Promise<PlanDefinition> {
     case "upgrade":
       return (await import("./upgrade/index.ts")).upgradePlan(config);
     case "vpc":
-      return (await import("./vpc/index.ts")).vpcPlan(config);
+      return isCopy(config.vpc)
+        ? (await import("./vpc/copy/index.ts")).copyPlan(config.vpc)
+        : (await import("./vpc/index.ts")).vpcPlan({ vpc: config.vpc });
   }
 }

@@ -10,9 +10,9 @@ import type { Inventory } from "../analysis/inventory.ts";
 import { counted } from "../analysis/support/text.ts";
 import type { Need, World } from "../analysis/world.ts";
 import type { Api } from "../cluster/api.ts";
-import { ConnectError, isUntrusted, openCluster, connectionFinding } from "../cluster/connect.ts";
+import { isUntrusted, openCluster } from "../cluster/connect.ts";
 import { readInventory } from "../cluster/inventory.ts";
-import { transientFinding, isTransient, withRetries } from "../cluster/retry.ts";
+import { isTransient, withRetries } from "../cluster/retry.ts";
 import { PulumiCli } from "../cluster/pulumi.ts";
 import { readRecord } from "../cluster/record.ts";
 import { readWorld } from "../cluster/world.ts";
@@ -35,6 +35,7 @@ import {
 import { backGate } from "./stage.ts";
 import { reportStage } from "./report.ts";
 import { decide, type Transition } from "./transition.ts";
+import { unreachableFinding } from "./unreachable.ts";
 
 /**
  * Node strips types in place, so stack traces need no source maps. The launcher's source-map-support would still search for
@@ -76,12 +77,11 @@ export async function run(): Promise<StackOutputs> {
     readForPreview(plan, transition, cluster, own),
     entered?.conflicts?.(state.names) ?? [],
   ]).catch(refuseIfUnreachable);
-  refuse(conflicts.filter(blocks));
 
   for (const lost of lostRecordFindings(own, cluster.record)) await pulumi.log.warn(describe(lost));
   const report = reportStage(plan, transition, world);
   if (pulumi.runtime.isDryRun()) await pulumi.log.info(report.lines.join("\n"));
-  refuse(report.refusals);
+  refuse([...report.refusals, ...conflicts.filter(blocks)]);
   const warnings = [...definition.findings, ...state.findings, ...conflicts, ...readWarnings].filter(
     (finding) => !blocks(finding),
   );
@@ -166,6 +166,7 @@ function previewNeeds(plan: Plan, { kind, target, undo }: Transition): ReadonlyS
   const stage = plan.stages[target];
   if (stage === undefined) return new Set();
   const needs = new Set(needsOf([...stage.gate, ...stage.check, ...backGate(undo, stage)]));
+  for (const need of plan.declareNeeds ?? []) needs.add(need);
   // Only gates and checks read the pods' tokens.
   needs.delete("tokens");
   // Irreversible commands are bound to etcd. A way back is bound to it only if it moves a member.
@@ -202,10 +203,7 @@ async function readForPreview(
 
 /** An unreachable part of the world ends the preview with one finding. */
 function refuseIfUnreachable(error: unknown): never {
-  const finding =
-    error instanceof ConnectError ? error.finding : (connectionFinding(error) ?? transientFinding(error));
-  if (finding === undefined) throw error;
-  throw refusal([finding]);
+  throw refusal([unreachableFinding(error)]);
 }
 
 function refuse(findings: readonly Finding[]): void {

@@ -63,17 +63,30 @@ import {
   workersEmpty,
 } from "./vpc/workers.ts";
 import { budgetPresent, budgetsHealthy, namespaceOwn, workloadReady, workloadsReady } from "./workloads.ts";
+import { otherEtcdMembers, otherMemberMovable } from "./other-etcd.ts";
+import { ownerPaused, groupsHeld, groupsGivenUp, groupsReleased, rulesKept } from "./vpc/owner.ts";
+import { ingressMatches, balancerServing } from "./vpc/ingress.ts";
+import { groupsCopyable, volumesFollow } from "./vpc/sources.ts";
+import { balancersListed, dataMovable, workersGrouped, oldVpcMatches, ingressAdoptable } from "./vpc/fit.ts";
+import { namesOn, namesSwitchable } from "./vpc/names.ts";
+import { etcdVolumesListed, apiBalancerMatches, apiServed, kopsNamesFollow } from "./vpc/control-plane.ts";
+import { peeringUnused, peeringGone } from "./vpc/peering-removal.ts";
+import { membersCopyable } from "./vpc/member-sources.ts";
 import type { Condition } from "./condition.ts";
 import type { Need, World } from "../world.ts";
 
 export const CONDITIONS = {
+  "api-balancer-matches": apiBalancerMatches,
   "api-clients": apiClients,
+  "api-served": apiServed,
   "api-stays": apiStays,
   "applications-pinned": applicationsPinned,
   artefact,
   "attachments-gone": attachmentsGone,
   "aws-gone": awsGone,
   "balancer-idle": balancerIdle,
+  "balancer-serving": balancerServing,
+  "balancers-listed": balancersListed,
   "budget-present": budgetPresent,
   "budgets-healthy": budgetsHealthy,
   "called-by": calledBy,
@@ -84,16 +97,25 @@ export const CONDITIONS = {
   "control-plane-version": controlPlaneVersion,
   "copies-kept": copiesKept,
   cordoned,
+  "data-movable": dataMovable,
   "drain-allowed": drainAllowed,
   "endpoint-set": endpointSet,
   "etcd-healthy": etcdHealthy,
   "etcd-members": etcdMembers,
+  "etcd-volumes-listed": etcdVolumesListed,
   "foreign-targets-none": foreignTargetsNone,
   "group-nodes-ready": groupNodesReady,
+  "groups-copyable": groupsCopyable,
   "groups-empty": groupsEmpty,
+  "groups-given-up": groupsGivenUp,
+  "groups-held": groupsHeld,
   "groups-quiet": groupsQuiet,
+  "groups-released": groupsReleased,
+  "ingress-adoptable": ingressAdoptable,
+  "ingress-matches": ingressMatches,
   "join-config-fits": joinConfigFits,
   "kept-until": keptUntil,
+  "kops-names-follow": kopsNamesFollow,
   "kube-prism-on": kubePrismOn,
   "kubelet-version": kubeletVersion,
   "machine-fits": machineFits,
@@ -102,9 +124,12 @@ export const CONDITIONS = {
   "member-may-join": memberMayJoin,
   "member-movable": memberMovable,
   "member-volume": memberVolume,
+  "members-copyable": membersCopyable,
   "members-in": membersIn,
   "names-gone": namesGone,
   "names-lead-to": namesLeadTo,
+  "names-on": namesOn,
+  "names-switchable": namesSwitchable,
   "namespace-own": namespaceOwn,
   "node-empty": nodeEmpty,
   "node-size": nodeSize,
@@ -115,11 +140,18 @@ export const CONDITIONS = {
   "nodes-ready": nodesReady,
   "nodes-tainted": nodesTainted,
   "old-address-unused": oldAddressUnused,
+  "old-vpc-matches": oldVpcMatches,
   "only-cordoned": onlyCordoned,
+  "other-etcd-members": otherEtcdMembers,
+  "other-member-movable": otherMemberMovable,
+  "owner-paused": ownerPaused,
   "peering-active": peeringActive,
+  "peering-gone": peeringGone,
+  "peering-unused": peeringUnused,
   "pinned-moved": pinnedMoved,
   "processes-active": processesActive,
   "records-point-to": recordsPointTo,
+  "rules-kept": rulesKept,
   "security-group-free": securityGroupFree,
   "security-group-there": securityGroupThere,
   "service-balancers-moved": serviceBalancersMoved,
@@ -138,6 +170,7 @@ export const CONDITIONS = {
   "upgrade-path": upgradePath,
   "volume-zones": volumeZones,
   "volumes-fit": volumesFit,
+  "volumes-follow": volumesFollow,
   "volumes-listed": volumesListed,
   "volumes-retained": volumesRetained,
   "vpc-available": vpcAvailable,
@@ -145,6 +178,7 @@ export const CONDITIONS = {
   "warm-pools-none": warmPoolsNone,
   "workers-drainable": workersDrainable,
   "workers-empty": workersEmpty,
+  "workers-grouped": workersGrouped,
   "workload-ready": workloadReady,
   "workloads-ready": workloadsReady,
 } as const;

@@ -46,7 +46,7 @@ export function draftConfig(survey: Survey, choices: Choices): Record<string, un
   );
   return {
     plan: new Commented("vpc", [
-      "Written by `make adopt`. docs/vpc.md explains the settings and the stages.",
+      "Written by `make adopt`. docs/vpc-copy.md explains the settings and the stages.",
     ]),
     stage: "baseline",
     cluster: { name, kubeconfig: choices.kubeconfig, context: choices.context },

@@ -52,7 +52,8 @@ export function vpcIdOf(instances: readonly Pick<Machine, "vpcId">[], region: st
   if (others.length === 0) return id;
   throw new DiscoveryError(
     DISCOVER_VPC(region, `the nodes are in several VPCs: ${[id, ...others].join(", ")}`, {
-      repair: "if a move is under way, continue with its config; otherwise write one by hand (docs/vpc.md)",
+      repair:
+        "if a move is under way, continue with its config; otherwise write one by hand (docs/vpc-copy-reference.md)",
     }),
   );
 }

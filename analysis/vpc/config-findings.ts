@@ -36,7 +36,7 @@ const oneRegion: VpcRule = (settings, root) => {
   }));
 };
 
-const ZONE_REGION = defineRule({
+export const ZONE_REGION = defineRule({
   code: "ZONE-REGION",
   severity: "refuse",
   rule: "a VPC's subnets must be in zones of its region",
@@ -67,7 +67,7 @@ const zonesKept: VpcRule = (settings, root) =>
     .filter((zone) => settings.new.zones[zone] === undefined)
     .map((zone) => ZONE_LEFT(`${root}.new.zones`, `lacks the old VPC's zone ${zone}`));
 
-const SUBNET_MISSING = defineRule({
+export const SUBNET_MISSING = defineRule({
   code: "SUBNET-MISSING",
   severity: "refuse",
   rule: "an internet-facing load balancer (Elastic Load Balancing user guide) and NAT gateways (VPC user guide) need a public subnet in each zone",
@@ -136,7 +136,9 @@ const CONTROL_PLANE_UNTOLD = defineRule({
     "set the control plane's security group ID or its CIDRs; ignore this if you allow them manually after 'shared'",
 });
 
-const controlPlaneAllowed: VpcRule = ({ controlPlane }, root) => {
+export const controlPlaneAllowed: VpcRule<{
+  readonly controlPlane: Omit<VpcSettings["controlPlane"], "move">;
+}> = ({ controlPlane }, root) => {
   if (controlPlane.securityGroup !== undefined || controlPlane.cidrs.length > 0) return [];
   return [CONTROL_PLANE_UNTOLD(`${root}.controlPlane`, "has neither a security group nor CIDRs")];
 };

@@ -10,7 +10,7 @@ import {
   uniqueNameRule,
   type NameKind,
 } from "./names.ts";
-import type { VpcRule, VpcSettings } from "./settings.ts";
+import type { RangeSettings, VpcRule, VpcSettings } from "./settings.ts";
 
 /** Each name's config path, and whether the new VPC gets a copy with the suffix. */
 const NAMES: readonly (readonly [NameKind, path: string, of: (s: VpcSettings) => string, twice: boolean])[] =
@@ -111,7 +111,7 @@ const SUFFIX_EMPTY = defineRule({
   repair: "set a suffix such as -migration",
 });
 
-const suffixSet: VpcRule = ({ suffix }, root) => {
+export const suffixSet: VpcRule<Pick<VpcSettings, "suffix">> = ({ suffix }, root) => {
   if (suffix !== "") return [];
   return [SUFFIX_EMPTY(`${root}.suffix`, "is empty, so old and new resources would have the same names")];
 };
@@ -150,7 +150,7 @@ const VPC_SAME = defineRule({
   repair: "give the new VPC a different name",
 });
 
-const uniqueVpcNames: VpcRule = (settings, root) => {
+export const uniqueVpcNames: VpcRule<RangeSettings> = (settings, root) => {
   if (settings.old.name !== settings.new.name) return [];
   return [VPC_SAME(`${root}.new.name`, `'${settings.new.name}' is also the old VPC's name`)];
 };

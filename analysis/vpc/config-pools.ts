@@ -50,10 +50,10 @@ const uniqueSuffixedNames: VpcRule = ({ pools, suffix }, root) =>
     ];
   });
 
-const POOL_ZONE = defineRule({
+export const POOL_ZONE = defineRule({
   code: "POOL-ZONE",
   severity: "refuse",
-  rule: "a pool has an Auto Scaling group in each of its zones, in both VPCs",
+  rule: "a pool needs a subnet in each of its zones",
   repair: "add the zone to both VPCs, or remove it from the pool",
 });
 
@@ -87,10 +87,10 @@ const noDuplicates = eachPool((pool, path) =>
   }),
 );
 
-const POOL_SIZE = defineRule({
+export const POOL_SIZE = defineRule({
   code: "POOL-SIZE",
   severity: "refuse",
-  rule: "sizes must satisfy min <= desired <= max (Auto Scaling API, CreateAutoScalingGroup), and desired must be at least 1, because an empty group runs no pods and does not test its zone",
+  rule: "sizes must satisfy min <= desired <= max (Auto Scaling API, CreateAutoScalingGroup). In adopt mode, desired must be at least 1, because an empty group runs no pods and does not test its zone",
   repair: "set desired between min and max",
 });
 
@@ -163,12 +163,12 @@ const TAINT_EFFECT = defineRule({
   repair: "use NoSchedule, which leaves running pods alone until the drain",
 });
 
-const migrationTaint: VpcRule = ({ taint }, root) => {
+export const migrationTaint: VpcRule<Pick<VpcSettings, "taint">> = ({ taint }, root) => {
   if (taint.effect === "NoSchedule") return [];
   return [TAINT_EFFECT(`${root}.taint.effect`, `${taint.effect} would be applied to all old nodes`)];
 };
 
-const POOL_INGRESS = defineRule({
+export const POOL_INGRESS = defineRule({
   code: "POOL-INGRESS",
   severity: "refuse",
   rule: "the ingress load balancer's targets are the instances of the pools with ingress: true",
@@ -200,21 +200,30 @@ const subnetCapacity: VpcRule = (settings, root) => {
     const { desired = 0, max = 0 } = sizes.get(pool) ?? {};
     wanted.set(zone, { desired: sum.desired + desired, max: sum.max + max });
   }
-  return [...wanted].flatMap(([zone, { desired, max }]) => {
-    const range = parseRange(settings.new.zones[zone]?.private ?? "");
-    if (range === null) return [];
-    const capacity = range.last - range.first + 1 - RESERVED_ADDRESSES;
-    if (max <= capacity) return [];
-    const short = desired > capacity;
-    return [
-      SUBNET_ROOM(
-        `${root}.new.zones.${zone}.private`,
-        `${range.text} has ${capacity} usable addresses, but its pools ${short ? `need ${desired} instances` : `may grow to ${max} instances`}${fleets.length > 1 ? ", including the final workers" : ""}`,
-        { severity: short ? "refuse" : "warn" },
-      ),
-    ];
-  });
+  return [...wanted].flatMap(([zone, size]) =>
+    roomFindings(
+      `${root}.new.zones.${zone}.private`,
+      settings.new.zones[zone]?.private,
+      size,
+      fleets.length > 1 ? ", including the final workers" : "",
+    ),
+  );
 };
+
+export function roomFindings(
+  path: string,
+  cidr: string | undefined,
+  { desired, max }: { readonly desired: number; readonly max: number },
+  detail = "",
+): Finding[] {
+  const range = parseRange(cidr ?? "");
+  if (range === null) return [];
+  const capacity = range.last - range.first + 1 - RESERVED_ADDRESSES;
+  if (max <= capacity) return [];
+  const short = desired > capacity;
+  const message = `${range.text} has ${capacity} usable addresses, but its pools ${short ? `need ${desired} instances` : `may grow to ${max} instances`}${detail}`;
+  return [SUBNET_ROOM(path, message, { severity: short ? "refuse" : "warn" })];
+}
 
 export const POOL_RULES: readonly VpcRule[] = [
   uniqueNames,

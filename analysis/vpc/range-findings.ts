@@ -68,7 +68,7 @@ const serviceRange = ({ services }: RangeSettings, root: string): CidrSetting[] 
 ];
 
 const subnetRanges = (settings: RangeSettings, side: Side, root: string): CidrSetting[] =>
-  Object.entries(settings[side].zones).flatMap(([zone, subnets]) =>
+  Object.entries(settings[side].zones ?? {}).flatMap(([zone, subnets]) =>
     (["private", "public"] as const).flatMap((kind) => {
       const text = subnets[kind];
       const path = `${root}.${side}.zones.${zone}.${kind}`;

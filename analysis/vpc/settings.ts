@@ -12,7 +12,7 @@ export const CONFIG_ROOT = "cluster-migration:vpc";
  * needs, so it still runs if others are missing or malformed (config/partial.ts).
  * @param root the prefix of every path
  */
-export type VpcRule = (settings: VpcSettings, root: string) => readonly Finding[];
+export type VpcRule<Settings = VpcSettings> = (settings: Settings, root: string) => readonly Finding[];
 
 export interface SubnetSettings {
   readonly private: string;
@@ -28,9 +28,18 @@ export interface NetworkSettings {
   readonly natGateways: boolean;
 }
 
+/** Copy mode lists no subnets of the old VPC, and its new VPC may have only public ones. */
+export interface VpcRanges {
+  readonly name: string;
+  readonly cidrs: readonly string[];
+  readonly zones?: Readonly<
+    Record<string, Readonly<Partial<Record<"private" | "public", string | undefined>>>>
+  >;
+}
+
 export interface RangeSettings {
-  readonly old: NetworkSettings;
-  readonly new: NetworkSettings;
+  readonly old: VpcRanges;
+  readonly new: VpcRanges;
   readonly pods: string;
   readonly services: string;
   /** Pods get their addresses from the VPC (AWS VPC CNI). */
@@ -85,6 +94,8 @@ export interface ControlPlaneSettings {
 }
 
 export interface VpcSettings extends RangeSettings, Omit<GroupSettings, "old" | "new" | "pools" | "workers"> {
+  readonly old: NetworkSettings;
+  readonly new: NetworkSettings;
   readonly aws: { readonly region: string };
   readonly peering: { readonly newRegion?: string | undefined };
   readonly controlPlane: ControlPlaneSettings;

@@ -4,18 +4,15 @@ import type { AwsFacts } from "../../analysis/aws.ts";
 import type { World } from "../../analysis/world.ts";
 import { blocks, defineRule, type Finding } from "../../analysis/finding.ts";
 import { pendingCreateFindings } from "../../analysis/recovery/pending.ts";
-import { CLUSTER_TAG } from "../../analysis/vpc/select.ts";
+import { CLUSTER_TAG, withClusterGroups } from "../../analysis/vpc/select.ts";
+import type { AwsAccess } from "../../cluster/aws/access.ts";
 import { readFiles, type ReadFiles } from "../../cluster/files/index.ts";
 import { Lines } from "../../cluster/files/lines.ts";
 import type { InputFile, Located, FileLocation } from "../../cluster/files/location.ts";
-import {
-  parseStackConfig,
-  type ParsedConfig,
-  type StackConfig,
-  type VpcStackConfig,
-} from "../../config/stack.ts";
+import { parseStackConfig, type ParsedConfig, type StackConfig } from "../../config/stack.ts";
 import type { SnapshotFacts } from "../../analysis/etcd/facts.ts";
 import { stageDeletes } from "../../plans/outline.ts";
+import { accessOf } from "../cli/stack-config.ts";
 import type { Report, ReportedFinding } from "./report.ts";
 
 const FILE_MISSING = defineRule({
@@ -119,15 +116,14 @@ function withConfig(world: World, config: StackConfig | null): World {
   return {
     ...world,
     ranges: config.vpc,
-    ...(world.aws === undefined ? {} : { aws: ofCluster(world.aws, config.vpc) }),
+    ...(world.aws === undefined ? {} : { aws: ofCluster(world.aws, accessOf(config)) }),
   };
 }
 
-function ofCluster(
-  aws: AwsFacts,
-  { old: oldVpc, new: newVpc, clusterTag, dns }: VpcStackConfig["vpc"],
-): AwsFacts {
-  const vpcs = aws.vpcs.filter(({ name }) => name === oldVpc.name || name === newVpc.name);
+function ofCluster(all: AwsFacts, access: AwsAccess): AwsFacts {
+  const { clusterTag, zoneIds } = access;
+  const aws = withClusterGroups(all, access);
+  const vpcs = aws.vpcs.filter(({ name }) => name !== null && access.vpcs.includes(name));
   // Without the list of VPCs, resources cannot be filtered by VPC.
   const ids = aws.unread?.includes("vpcs") === true ? null : new Set(vpcs.map(({ id }) => id));
   const inside = ({ vpcId }: { readonly vpcId: string }): boolean => ids?.has(vpcId) ?? true;
@@ -145,7 +141,7 @@ function ofCluster(
     targetGroups: aws.targetGroups.filter(inside),
     loadBalancers: aws.loadBalancers.filter(inside),
     securityGroups: aws.securityGroups.filter(inside),
-    records: aws.records.filter(({ zoneId }) => zoneId === dns.zoneId),
+    records: aws.records.filter(({ zoneId }) => zoneIds.includes(zoneId)),
   };
 }
 

@@ -8,15 +8,14 @@ import type { Fleet } from "../../analysis/vpc/groups.ts";
 import { remainingText } from "../../analysis/vpc/remaining.ts";
 import { workersOf, type Worker } from "../../analysis/vpc/select.ts";
 import type { World } from "../../analysis/world.ts";
-import type { Member } from "./control-plane/settings.ts";
 import { nodesInGroups, type Selection } from "./selection.ts";
-import type { Settings } from "./settings.ts";
+import type { FleetSettings } from "./fleet-settings.ts";
 
 export class Forecast {
   readonly #drain;
   readonly #select: Selection;
 
-  constructor({ config }: Settings, select: Selection) {
+  constructor({ config }: FleetSettings, select: Selection) {
     const { acknowledge, maxNodesAtOnce, readySeconds, terminationSeconds } = config.drain;
     this.#drain = { maxNodesAtOnce, readySeconds, terminationSeconds, acknowledged: acknowledge };
     this.#select = select;
@@ -42,7 +41,7 @@ export class Forecast {
     return remainingText(inventory, names, this.#drain.acknowledged);
   }
 
-  memberDrain(world: World, { groups }: Member): readonly string[] {
+  memberDrain(world: World, { groups }: { readonly groups: readonly string[] }): readonly string[] {
     // Command `release-member` drains one group after the other.
     const nodes = groups.flatMap((group) => Object.keys(nodesInGroups(world, [group])));
     if (nodes.length === 0) return [];

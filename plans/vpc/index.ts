@@ -2,7 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { vpcConfigFindings } from "../../analysis/vpc/config-findings.ts";
 import { etcdFileFindings } from "../../config/files.ts";
-import type { VpcStackConfig } from "../../config/stack.ts";
+import type { VpcConfig } from "../../config/vpc.ts";
 import type { PlanDefinition } from "../plan.ts";
 import { resolveStage, type Stage } from "../stage.ts";
 import { WorkerRun } from "./run.ts";
@@ -20,7 +20,7 @@ import type { StageContext, WorkerStage } from "./stage.ts";
 import { declareResources } from "./resources.ts";
 import { readUserData } from "./user-data.ts";
 
-export function vpcPlan({ vpc: config }: VpcStackConfig): PlanDefinition {
+export function vpcPlan({ vpc: config }: { readonly vpc: VpcConfig }): PlanDefinition {
   const settings = resolveSettings(config);
   const userData = readUserData(config);
   const moving = moveSettingsOf(settings);

@@ -5,7 +5,7 @@ import type { VpcConfig } from "../../config/vpc.ts";
 /** The provider's names for the services that the plan uses. */
 const SERVICES = ["autoscaling", "ec2", "elbv2", "iam", "route53", "sts"] as const;
 
-export function providerArgs({ aws: { region, endpoint } }: VpcConfig): ProviderArgs {
+export function providerArgs({ aws: { region, endpoint } }: Pick<VpcConfig, "aws">): ProviderArgs {
   const args = { region: region as NonNullable<ProviderArgs["region"]> };
   if (endpoint === undefined) return args;
   return {

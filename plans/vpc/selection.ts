@@ -2,7 +2,7 @@
 import type { Fleet } from "../../analysis/vpc/groups.ts";
 import { instanceIdOf } from "../../analysis/vpc/select.ts";
 import type { World } from "../../analysis/world.ts";
-import { groupNames, type Settings } from "./settings.ts";
+import { groupNames, type FleetSettings } from "./fleet-settings.ts";
 
 interface Selected {
   readonly vpc: string;
@@ -12,11 +12,11 @@ interface Selected {
 }
 
 export class Selection {
-  readonly #settings: Settings;
+  readonly #settings: FleetSettings;
   /** The fleet being replaced: `old` in the move between the VPCs, `migration` in the clean-up within the new VPC. */
   readonly oldFleet: "old" | "migration";
 
-  constructor(settings: Settings, oldFleet: Selection["oldFleet"]) {
+  constructor(settings: FleetSettings, oldFleet: Selection["oldFleet"]) {
     this.#settings = settings;
     this.oldFleet = oldFleet;
   }

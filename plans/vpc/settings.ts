@@ -1,5 +1,4 @@
 /** The AWS names and access settings that follow from the config alone. */
-import type { SteadySpec } from "../../analysis/documents/steady.ts";
 import {
   FLEETS,
   sideOfFleet,
@@ -12,6 +11,8 @@ import { suffixed } from "../../analysis/vpc/names.ts";
 import type { AwsAccess } from "../../cluster/aws/access.ts";
 import type { EtcdAccess } from "../../cluster/etcd/tool.ts";
 import type { NetworkConfig, VpcConfig } from "../../config/vpc.ts";
+import { throughGroups } from "./control-plane/member.ts";
+import type { FleetSettings } from "./fleet-settings.ts";
 
 /** The names of one set of workers and of the resources that they share. */
 export interface FleetNames {
@@ -25,7 +26,7 @@ export interface FleetNames {
   readonly groups: readonly PlannedGroup[];
 }
 
-export interface Settings {
+export interface Settings extends FleetSettings {
   readonly config: VpcConfig;
   /** The plan includes the clean-up, and the clean-up deletes the old VPC. */
   readonly deletesOldVpc: boolean;
@@ -36,6 +37,8 @@ export function resolveSettings(config: VpcConfig): Settings {
   const fleets = Object.fromEntries(FLEETS.map((fleet) => [fleet, namesOf(config, fleet)]));
   return {
     config,
+    aws: awsAccess({ config }),
+    etcd: etcdAccess({ config }),
     deletesOldVpc: config.finish?.oldNetwork === "delete",
     fleets: fleets as Record<Fleet, FleetNames>,
   };
@@ -72,26 +75,10 @@ export function awsAccess({ config }: Pick<Settings, "config">): AwsAccess {
 export function etcdAccess({ config }: Pick<Settings, "config">): EtcdAccess {
   const { maxSnapshotAgeMinutes: _, ...access } = config.etcd;
   const { move } = config.controlPlane;
-  const [endpoint = ""] = access.endpoints;
   if (move === undefined) return access;
-  return {
-    ...access,
-    members: {
-      aws: awsAccess({ config }),
-      groups: move.members.map(({ group, etcdGroup = group }) => etcdGroup),
-      scheme: endpoint.startsWith("http:") ? "http" : "https",
-      port: Number(URL.parse(endpoint)?.port) || ETCD_CLIENT_PORT,
-    },
-  };
+  return throughGroups(
+    access,
+    awsAccess({ config }),
+    move.members.map(({ group, etcdGroup = group }) => etcdGroup),
+  );
 }
-
-/** etcd docs, "Configuration options": `--listen-client-urls`. */
-const ETCD_CLIENT_PORT = 2_379;
-
-export function steadySpec({ config }: Settings): SteadySpec {
-  const { gateTimeoutSeconds: _, ...steady } = config.verify;
-  return steady;
-}
-
-export const groupNames = ({ groups }: Pick<FleetNames, "groups">): string[] =>
-  groups.map((group) => group.name);

@@ -3,7 +3,8 @@ import type { VpcConfig } from "../../config/vpc.ts";
 
 export const ingressService = ({ ingress }: VpcConfig): string => `${ingress.namespace}/${ingress.service}`;
 
-export const migrationTaint = ({ taint }: VpcConfig): string => `${taint.key}=${taint.value}:${taint.effect}`;
+export const migrationTaint = ({ taint }: Pick<VpcConfig, "taint">): string =>
+  `${taint.key}=${taint.value}:${taint.effect}`;
 
 export const switchesDns = (names: readonly string[], target: string): string =>
   `Points ${names.join(", ")} to ${target}. Waits until no resolver returns the old answer and its TTL has passed.`;

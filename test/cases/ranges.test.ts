@@ -22,7 +22,6 @@ describe("ranges of two VPCs, of pods and of Services", () => {
     name,
     cidrs,
     zones: {},
-    natGateways: false,
   });
   const ranges = (
     name: string,

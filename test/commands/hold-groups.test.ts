@@ -161,6 +161,7 @@ describe.concurrent("the owner's resources", () => {
     const { aws, findings } = await owned();
     aws.group("old-a", { min: 0, desired: 0, max: 1 });
     expect((await findings("groups-given-up", { ...GROUPS, owner }))[0]?.repair).toContain(words);
+    expect((await findings("groups-given-up", { ...GROUPS, owner }))[0]?.repair).toContain("kubectl drain");
     aws.group("old-a", { max: 0 });
     expect(await findings("groups-given-up", { ...GROUPS, owner })).toEqual([]);
     expect(await findings("owner-paused", { ...GROUPS, owner })).toMatchObject([{ severity: "warn" }]);

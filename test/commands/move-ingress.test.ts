@@ -307,9 +307,7 @@ describe.concurrent("a move of ingress pods that is refused", () => {
 
 describe.concurrent("a move of ingress pods that is run again", () => {
   const evictions = (context: TestContext) =>
-    journal(`${context.out}/evidence/drain/moves-shop.ingress-1.jsonl`).map(
-      ({ event, pod }) => `${event} ${pod}`,
-    );
+    journal(`${context.out}/evidence/drain/moves-1.jsonl`).map(({ event, pod }) => `${event} ${pod}`);
 
   it("waits for the substitute of what an earlier run evicted, and evicts each pod once", async () => {
     const here = await ingress(3, null);

@@ -45,6 +45,7 @@ interface Change {
   readonly listeners?: readonly ListenerSettings[];
   readonly others?: readonly ServiceFacts[];
   readonly pod?: Partial<PodFacts>;
+  readonly replicas?: number;
   readonly newVpc?: true;
 }
 
@@ -75,7 +76,7 @@ const matches = (says: string, change: Change, ...finds: string[]): Case => ({
         ingressService({ externalTrafficPolicy: "Cluster", ...change.service }),
         ...(change.others ?? []),
       ],
-      pods: [ingressPod("web-0", "old-1", change.pod)],
+      pods: ["web-0", "web-1"].slice(0, change.replicas).map((name) => ingressPod(name, "old-1", change.pod)),
     }),
     aws: account(change.newVpc ? {} : { vpcs: [vpc("old")] }),
     balancers: [
@@ -177,6 +178,7 @@ export const ingressCases: readonly Case[] = [
     { pod: { tolerations: [{ key: "", operator: "Exists", value: "", effect: "" }] } },
     "warn INGRESS-TOLERATES",
   ),
+  matches("a single replica", { replicas: 1 }, "warn INGRESS-ALONE"),
   serving("healthy", { targetGroupArns: ["arn:up"] }),
   serving("classic", { targets: [target("i-1")] }),
   serving("one port down", { targetGroupArns: ["arn:up", "arn:down"] }, "hold TARGETS-UNHEALTHY"),

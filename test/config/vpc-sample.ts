@@ -1,6 +1,8 @@
 /** A small config of plan `vpc` that has nothing wrong, and what is said about any change of it. */
 import type { Finding } from "../../analysis/finding.ts";
 import { vpcConfigFindings } from "../../analysis/vpc/config-findings.ts";
+import { copyConfigFindings } from "../../analysis/vpc/copy/config-findings.ts";
+import { isCopy } from "../../config/vpc-mode.ts";
 import { parseStackConfig } from "../../config/stack.ts";
 import { VpcConfig } from "../../config/vpc.ts";
 
@@ -110,7 +112,9 @@ export function judged(vpc: unknown): readonly Finding[] {
     NAMESPACE,
   );
   if (!parsed.ok) return parsed.problems;
-  return parsed.config.plan === "vpc" ? vpcConfigFindings(parsed.config.vpc) : [];
+  if (parsed.config.plan !== "vpc") return [];
+  const config = parsed.config.vpc;
+  return isCopy(config) ? copyConfigFindings(config) : vpcConfigFindings(config);
 }
 
 /** `CODE path` of each, the path without what all have in common. */

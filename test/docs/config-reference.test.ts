@@ -5,11 +5,15 @@ import { z } from "zod";
 import { ServerConfig } from "../../config/server.ts";
 import { parseStackConfig, type ParsedConfig, type PlanName } from "../../config/stack.ts";
 import { UpgradeConfig } from "../../config/upgrade.ts";
+import { COMMON_SETTINGS } from "../../config/vpc-common.ts";
+import { CopyConfig } from "../../config/vpc-copy.ts";
 import { VpcConfig } from "../../config/vpc.ts";
-import { page, PLANS } from "./example.ts";
-import { pageOf } from "./stage-reference.ts";
+import { copyExample, page, PLANS } from "./example.ts";
+import { pageOf, STAGE_PAGES } from "./stage-reference.ts";
 
 const NAMESPACE = "cluster-migration";
+
+const COPY = "vpc-copy-reference";
 
 type Tree = Record<string, unknown>;
 
@@ -19,7 +23,30 @@ const ZONE = "ZONE";
 const ZONES = { "eu-central-1a": { private: "10.20.0.0/19" } };
 
 /** Nothing but what has no default. */
-const MINIMAL: Readonly<Record<PlanName, Tree>> = {
+const MINIMAL: Readonly<Record<PlanName | typeof COPY, Tree>> = {
+  [COPY]: {
+    plan: "vpc",
+    stage: "baseline",
+    cluster: CLUSTER,
+    vpc: {
+      ...copyExample(),
+      new: { name: "new", cidrs: ["10.64.0.0/16"], zones: { "eu-central-1a": {} } },
+      pools: [{ name: "a", from: "a", size: { min: 1, desired: 1, max: 1 } }],
+      ingresses: [
+        {
+          name: "a",
+          namespace: "a",
+          service: "a",
+          selector: {},
+          oldBalancer: "a",
+          loadBalancer: "b",
+          internal: false,
+          ports: [{ listener: 1, targetPort: 1, tls: { certificates: ["arn:aws:acm:a"] } }],
+          dns: [{ names: ["a.example"] }],
+        },
+      ],
+    },
+  },
   server: {
     plan: "server",
     stage: "capacity",
@@ -171,7 +198,7 @@ function withValue(tree: unknown, [key = "", ...rest]: readonly string[], value:
 /** Without what was given as undefined, so that two configs can be compared by their settings. */
 const plain = (value: unknown): unknown => JSON.parse(JSON.stringify(value));
 
-describe.each(PLANS)("plan %s", (plan) => {
+describe.each(STAGE_PAGES)("plan %s", (plan) => {
   const text = page(pageOf(plan));
   const minimal = MINIMAL[plan];
   const rows = [
@@ -183,12 +210,16 @@ describe.each(PLANS)("plan %s", (plan) => {
   test("every key of the schema is in the page, and no other", () => {
     const top = knownIn({ ...minimal, unheardOf: "x" });
     const cluster = knownIn({ ...minimal, cluster: { unheardOf: "x" } }).map((key) => `cluster.${key}`);
-    const keys = [
-      // Settings of another plan are on its own page.
-      ...top.filter((key) => key !== "cluster" && !PLANS.some((one) => one === key)),
-      ...cluster,
-      ...leaves(SCHEMAS[plan], plan),
-    ];
+    const shared = [...Object.keys(COMMON_SETTINGS), "controlPlane"];
+    const keys =
+      plan === COPY
+        ? leaves(CopyConfig, "vpc").filter((key) => !shared.includes(key.split(".")[1] ?? ""))
+        : [
+            // Settings of another plan are on its own page.
+            ...top.filter((key) => key !== "cluster" && !PLANS.some((one) => one === key)),
+            ...cluster,
+            ...leaves(SCHEMAS[plan], plan),
+          ];
     expect(keys.length).toBeGreaterThan(20);
     expect(rows.map((row) => row.key).sort()).toEqual(keys.sort());
   });

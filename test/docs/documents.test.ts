@@ -5,13 +5,13 @@ import { format } from "prettier";
 import { expect, test } from "vitest";
 import { z } from "zod";
 import { exampleStack, page, PLANS, ROOT } from "./example.ts";
-import { pageOf, withStages } from "./stage-reference.ts";
+import { pageOf, STAGE_PAGES, withStages } from "./stage-reference.ts";
 
 test.each(PLANS)("the example stack of plan %s parses", (plan) => {
   expect(exampleStack(plan).plan).toBe(plan);
 });
 
-test.each(PLANS)("the page of plan %s has the plan's stages as they are", async (plan) => {
+test.each(STAGE_PAGES)("the page of plan %s has the plan's stages as they are", async (plan) => {
   const now = await format(withStages(plan), { parser: "markdown", printWidth: 110 });
   expect(page(pageOf(plan)), "node test/docs/stage-reference.ts, then make format").toBe(now);
 });

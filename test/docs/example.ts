@@ -5,6 +5,8 @@ import { parse as parseYaml } from "yaml";
 import { z } from "zod";
 import { describe } from "../../analysis/finding.ts";
 import { parseStackConfig, type PlanName, type StackConfig } from "../../config/stack.ts";
+import { CopyConfig } from "../../config/vpc-copy.ts";
+import type { VpcConfig } from "../../config/vpc.ts";
 import type { CarriedFacts } from "../../plans/facts.ts";
 
 export const ROOT = path.resolve(import.meta.dirname, "../..");
@@ -20,10 +22,8 @@ export const EXAMPLES = {
 export const PLANS = Object.keys(EXAMPLES) as PlanName[];
 
 /** Returns strings unchanged and everything else as JSON, like `pulumi.runtime.allConfig()`. */
-function configOf(plan: PlanName): Record<string, string> {
-  const { config } = z
-    .object({ config: z.record(z.string(), z.unknown()) })
-    .parse(parseYaml(page(EXAMPLES[plan])));
+function configOf(file: string): Record<string, string> {
+  const { config } = z.object({ config: z.record(z.string(), z.unknown()) }).parse(parseYaml(page(file)));
   return Object.fromEntries(
     Object.entries(config).map(([key, value]) => [
       key,
@@ -32,13 +32,23 @@ function configOf(plan: PlanName): Record<string, string> {
   );
 }
 
+type Example<Plan> =
+  Extract<StackConfig, { plan: Plan }> extends infer Config
+    ? Plan extends "vpc"
+      ? Omit<Config, "vpc"> & { vpc: VpcConfig }
+      : Config
+    : never;
+
 /** Throws with every problem if the file does not match the schema. */
-export function exampleStack<Plan extends PlanName>(plan: Plan): Extract<StackConfig, { plan: Plan }> {
-  const parsed = parseStackConfig(configOf(plan), "cluster-migration");
+export function exampleStack<Plan extends PlanName>(plan: Plan): Example<Plan> {
+  const parsed = parseStackConfig(configOf(EXAMPLES[plan]), "cluster-migration");
   if (!parsed.ok) throw new Error(parsed.problems.map(describe).join("\n"));
   if (parsed.config.plan !== plan) throw new Error(`${EXAMPLES[plan]} belongs to another plan`);
-  return parsed.config as Extract<StackConfig, { plan: Plan }>;
+  return parsed.config as Example<Plan>;
 }
+
+export const copyExample = (): CopyConfig =>
+  CopyConfig.parse(JSON.parse(configOf("Pulumi.kops-example.yaml")["cluster-migration:vpc"] ?? ""));
 
 const worker = (number: number): string => `worker-${String(number).padStart(2, "0")}`;
 

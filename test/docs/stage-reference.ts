@@ -5,7 +5,6 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe } from "../../analysis/finding.ts";
-import type { PlanName } from "../../config/stack.ts";
 import type { Stage } from "../../plans/stage.ts";
 import { Settings as ServerSettings } from "../../plans/server/settings.ts";
 import { serverStages } from "../../plans/server/index.ts";
@@ -13,14 +12,19 @@ import { resolveSettings as settleUpgrade } from "../../plans/upgrade/settings.t
 import { upgradeStages } from "../../plans/upgrade/index.ts";
 import { resolveSettings as settleVpc } from "../../plans/vpc/settings.ts";
 import { vpcStages } from "../../plans/vpc/index.ts";
-import { exampleFacts, exampleStack, page, PLANS, ROOT } from "./example.ts";
+import { copyStages } from "../../plans/vpc/copy/index.ts";
+import { copySettings } from "../../plans/vpc/copy/settings.ts";
+import { copyExample, exampleFacts, exampleStack, page, PLANS, ROOT } from "./example.ts";
 
-export const pageOf = (plan: PlanName): string => `docs/${plan}.md`;
+export const STAGE_PAGES = [...PLANS, "vpc-copy-reference"] as const;
+type StagePage = (typeof STAGE_PAGES)[number];
+
+export const pageOf = (plan: StagePage): string => `docs/${plan}.md`;
 
 const BEGIN = "<!-- stages: made by `node test/docs/stage-reference.ts`, do not edit -->";
 const END = "<!-- end of stages -->";
 
-export const exampleStages: Readonly<Record<PlanName, () => readonly Stage[]>> = {
+export const exampleStages: Readonly<Record<StagePage, () => readonly Stage[]>> = {
   server: () => serverStages(new ServerSettings(exampleStack("server").server)),
   upgrade: () => {
     const settled = settleUpgrade(exampleStack("upgrade").upgrade, exampleFacts);
@@ -28,10 +32,11 @@ export const exampleStages: Readonly<Record<PlanName, () => readonly Stage[]>> =
     return upgradeStages(settled.settings, exampleFacts);
   },
   vpc: () => vpcStages(settleVpc(exampleStack("vpc").vpc)),
+  "vpc-copy-reference": () => copyStages(copySettings(copyExample())),
 };
 
 /** The plan's page with the section regenerated. */
-export function withStages(plan: PlanName): string {
+export function withStages(plan: StagePage): string {
   const text = page(pageOf(plan));
   const begin = text.indexOf(BEGIN);
   const end = text.indexOf(END);
@@ -67,6 +72,6 @@ const list = (sentences: readonly string[]): string => sentences.join("; ");
 
 if (import.meta.main) {
   const named = process.argv.slice(2);
-  for (const plan of PLANS.filter((name) => named.length === 0 || named.includes(name)))
+  for (const plan of STAGE_PAGES.filter((name) => named.length === 0 || named.includes(name)))
     writeFileSync(path.join(ROOT, pageOf(plan)), withStages(plan));
 }

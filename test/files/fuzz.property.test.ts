@@ -7,6 +7,7 @@ import { answer, type Question } from "../../analysis/check/index.ts";
 import { vpcConfigFindings } from "../../analysis/vpc/config-findings.ts";
 import { readFiles } from "../../cluster/files/index.ts";
 import { Lines } from "../../cluster/files/lines.ts";
+import { isCopy } from "../../config/vpc-mode.ts";
 import { parseStackConfig } from "../../config/stack.ts";
 import { SAMPLE } from "../config/vpc-sample.ts";
 import { service } from "../cases/objects.ts";
@@ -217,7 +218,8 @@ describe("a config", { timeout: 600_000 }, () => {
         if (settings === null) return;
         const parsed = parseStackConfig(settings.values, "cluster-migration", settings.secrets);
         if (!parsed.ok) expect(parsed.problems.length).toBeGreaterThan(0);
-        else if (parsed.config.plan === "vpc") vpcConfigFindings(parsed.config.vpc);
+        else if (parsed.config.plan === "vpc" && !isCopy(parsed.config.vpc))
+          vpcConfigFindings(parsed.config.vpc);
       }),
       { numRuns: 2_500 },
     );

@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
-import { groupNames, resolveSettings } from "../../plans/vpc/settings.ts";
+import { groupNames } from "../../plans/vpc/fleet-settings.ts";
+import { resolveSettings } from "../../plans/vpc/settings.ts";
 import { sampleConfig } from "../config/vpc-sample.ts";
 
 it("what exists keeps its names, what is made beside it has them with the suffix", () => {

@@ -32,10 +32,6 @@ it("connections are cut only where the config lets them be, and then it is told"
 
 it("a setting that a gate names is one that the config has", () => {
   const made = vpcPlan({
-    plan: "vpc",
-    stage: "network",
-    cluster: { name: "prod", kubeconfig: "x", context: "x" },
-    out: "out",
     vpc: sampleConfig(moving()),
   }).make({ clusterUid: "0", serverVersion: "v1.35.4", nodes: [] });
   if (!made.ok) throw new Error("the sample makes a plan");

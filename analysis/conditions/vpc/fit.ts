@@ -82,7 +82,9 @@ export const ingressAdoptable = condition(
       .filter(({ namespace, name }) => namespace === params.namespace && name === params.service)
       .flatMap((service) => [
         ...lostPortFindings(service, aws, params),
-        ...(params.imports === undefined ? [] : shapeFindings(service, aws, params.imports)),
+        ...(params.imports === undefined
+          ? []
+          : shapeFindings(service, aws, params.imports, params.leaveBehind)),
       ]),
   // Records are read only for the names of `dns`.
   ["aws", "dns"],

@@ -50,6 +50,13 @@ const INGRESS_TOLERATES = defineRule({
     "before that stage, replace the toleration without a key by tolerations for specific taints, or give the pods a node affinity for the new workers",
 });
 
+export const INGRESS_ALONE = defineRule({
+  code: "INGRESS-ALONE",
+  severity: "refuse",
+  rule: "the ingress Service must keep a Ready pod throughout the move, so it needs at least two replicas",
+  repair: "add a second replica, then run `pulumi up` again",
+});
+
 const BALANCER_NOT_SERVING = defineRule({
   code: "BALANCER-NOT-SERVING",
   severity: "hold",
@@ -137,7 +144,15 @@ function podFindings({ config, inventory, service }: OldIngress): Finding[] {
         repair: `set it to ${actual}`,
       }),
     );
-  const tolerant = servicePods(inventory, service).find(({ tolerations }) =>
+  const pods = servicePods(inventory, service);
+  if (pods.length === 1 && pods[0]?.controller?.kind !== "DaemonSet")
+    findings.push(
+      INGRESS_ALONE(subject, "has only one pod", {
+        severity: "warn",
+        repair: "add a second replica before stage 'ingress'",
+      }),
+    );
+  const tolerant = pods.find(({ tolerations }) =>
     tolerations.some(({ key, effect }) => key === "" && ["", "NoSchedule"].includes(effect)),
   );
   if (tolerant !== undefined)

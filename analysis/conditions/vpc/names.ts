@@ -171,7 +171,7 @@ export const namesSwitchable = condition(
     zones: Zones,
     oldBalancer: z.string(),
     leaveBehind: LeftBehind.optional(),
-    /** Names the later stage that switches the names. The findings are then only warnings. */
+    /** Names the later stage that switches the names. A controller may run until then, so it is only a warning. */
     neededAt: z.string().optional(),
   }),
   (world, { setting, zones, oldBalancer, leaveBehind, neededAt }) => {
@@ -180,18 +180,16 @@ export const namesSwitchable = condition(
     // One load balancer may serve both the ingress and the API, whose name must not be switched.
     const shared = leaveBehind?.balancers.some((one) => one.startsWith(`${oldBalancer}:`)) === true;
     const mayStay = { severity: "warn", repair: "list it unless it is for a listener left behind" } as const;
-    const findings = [
+    return [
       ...shapeFindings(world, zones, old),
       ...ttlFindings(world, zones, setting),
       ...unlistedFindings(world, zones, old, setting).map((one) => (shared ? { ...one, ...mayStay } : one)),
-      ...controllerFindings(world, zones),
+      ...controllerFindings(world, zones).map((one): Finding =>
+        neededAt === undefined
+          ? one
+          : { ...one, severity: "warn", repair: `before stage '${neededAt}', ${one.repair}` },
+      ),
     ];
-    if (neededAt === undefined) return findings;
-    return findings.map((one): Finding => ({
-      ...one,
-      severity: "warn",
-      repair: `before stage '${neededAt}', ${one.repair}`,
-    }));
   },
   ["aws", "dns"],
 );

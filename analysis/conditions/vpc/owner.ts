@@ -74,6 +74,12 @@ const GROUP_NOT_GIVEN_UP = defineRule({
   repair: "set the group's sizes to 0 in the tool that owns it",
 });
 
+/** Size 0 would terminate, without a drain, whatever the owner's tool has launched since stage `drain`. */
+const drainFirst = ({ instances }: GroupFacts): string =>
+  instances.length === 0
+    ? ""
+    : `it has launched ${shortList(instances.map(({ id }) => id))} again, so first run \`kubectl drain --ignore-daemonsets\` on their nodes. Then: `;
+
 /** Each group is gone or has a maximum size of 0. */
 export const groupsGivenUp = condition(
   Owned,
@@ -82,7 +88,7 @@ export const groupsGivenUp = condition(
       .filter(({ max }) => max > 0)
       .map((group) =>
         GROUP_NOT_GIVEN_UP(subjectOf(group), `still has a maximum size of ${group.max}`, {
-          repair: OWNER_TOOLS[owner].giveUp(group),
+          repair: `${drainFirst(group)}${OWNER_TOOLS[owner].giveUp(group)}`,
         }),
       ),
   ["aws"],

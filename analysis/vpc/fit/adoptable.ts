@@ -84,10 +84,14 @@ export function shapeFindings(
   service: ServiceFacts,
   aws: AwsFacts,
   { zoneId, names, groups }: NonNullable<Adopted["imports"]>,
+  leaveBehind: LeftBehind,
 ): Finding[] {
   const subject = `Service ${podKey(service)}`;
-  const findings = (service.balancerHosts ?? []).map((host) =>
-    ADOPT_SHAPE(subject, `has a load balancer that its controller manages (${host})`),
+  const hosts = leaveBehind.services.includes(podKey(service)) ? [] : (service.balancerHosts ?? []);
+  const findings = hosts.map((host) =>
+    ADOPT_SHAPE(subject, `has a load balancer that its controller manages (${host})`, {
+      repair: `${USE_COPY_MODE}; or, if vpc.ingress.loadBalancer is a different one, ${leave("services", podKey(service))}`,
+    }),
   );
   if (service.externalTrafficPolicy === "Cluster")
     findings.push(ADOPT_SHAPE(subject, "has externalTrafficPolicy Cluster"));

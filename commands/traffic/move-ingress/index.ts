@@ -49,7 +49,7 @@ export async function move(
         AbortSignal.any([context.signal, watches.signal]),
       );
     const pods = await withRetries(context, watchPods, timing.retryMs);
-    const name = `moves-${spec.namespace}.${spec.service}-${spec.since}.jsonl`;
+    const name = `moves-${spec.label === undefined ? "" : `${spec.label}-`}${spec.since}.jsonl`;
     const file = await context.path("evidence", context.document.stage, name);
     const journal = await Journal.open<EvictionEntry>(file);
     const sides = new Sides(context.api, aws, spec, inventory, facts);

@@ -1,4 +1,5 @@
 /** Finds reasons not to move the ingress pods, before the first eviction. */
+import { INGRESS_ALONE } from "../../../analysis/conditions/vpc/ingress.ts";
 import { budgetFindings } from "../../../analysis/budgets/findings.ts";
 import { SERVICE_ABSENT, isServing, servicePods } from "../../../analysis/conditions/services.ts";
 import { classifyPods, drainFindings } from "../../../analysis/drain/filters.ts";
@@ -38,13 +39,6 @@ const INGRESS_NO_ROOM = defineRule({
   rule: "an ingress pod is evicted only if its replacement fits on a new worker",
   repair:
     "compare the pod's node selector, tolerations and requests with the new pools, or raise a pool's desired size",
-});
-
-const INGRESS_ALONE = defineRule({
-  code: "INGRESS-ALONE",
-  severity: "refuse",
-  rule: "the ingress Service must keep a Ready pod throughout the move, so it needs at least two replicas",
-  repair: "add a second replica, then run `pulumi up` again",
 });
 
 const SERVICE_PODS_NONE = defineRule({

@@ -16,6 +16,8 @@ export const MoveSpec = z.strictObject({
    * before its pod is evicted. Otherwise any node forwards to any pod.
    */
   targetGroups: z.array(z.string()).optional(),
+  /** Part of the journal's name, if a stage moves several ingresses. */
+  label: z.string().optional(),
   /** Also evicts a DaemonSet's pods, once it is Ready on the other side. The taint keeps them from being recreated. */
   evictDaemons: z.boolean().optional(),
   /** Pods, or owners of pods, whose emptyDir data may be lost. */
