@@ -43,6 +43,8 @@ export function draftIngresses(
   taken: Set<string>,
 ) {
   const names = new Set<string>();
+  // As many whole words as fit.
+  const prefix = /^.{1,11}(?=-|$)/.exec(clusterName)?.[0] ?? clusterName.slice(0, 11);
   return fronts.map((front) => {
     const { balancer, service, routes } = front;
     const listeners = routes.map(({ listener }) => listener);
@@ -61,10 +63,7 @@ export function draftIngresses(
       selector: service.selector,
       policy: equivalentPolicy(service, listeners),
       oldBalancer: balancer.name,
-      loadBalancer: freshBalancerName(
-        `${freshLabel(clusterName, 11)}-${name.replace(/^ingress-/, "")}`,
-        taken,
-      ),
+      loadBalancer: freshBalancerName(`${prefix}-${name.replace(/^ingress-/, "")}`, taken),
       internal: balancer.internal,
       admits: admitsOf(front, survey.account.vpc.cidrs),
       ports: routes.map((route) => portOf(route, balancer.kind === "classic")),

@@ -64,6 +64,9 @@ const OPTIONS = { compat: "yaml-1.1" };
 
 function nodeOf(value: unknown): Node {
   if (value instanceof Commented) return commented(nodeOf(value.value), commentLines(value));
+  // YAML parsers disagree about these characters inside brackets.
+  if (typeof value === "string" && /[:?]/.test(value))
+    return Object.assign(new Scalar(value), { type: Scalar.QUOTE_DOUBLE });
   if (!Array.isArray(value)) return isObject(value) ? mapOf(Object.entries(value)) : new Scalar(value);
   const list = new YAMLSeq<Node>();
   list.items = value.map(nodeOf);

@@ -31,6 +31,13 @@ export interface Checked {
   readonly saved: boolean;
 }
 
+/** These rules' own repairs assume a preview of an existing stack. */
+const REPAIRS: Readonly<Record<string, string>> = {
+  "ETCD-FILE":
+    "copy the file from a control plane machine (a generated config has the commands), or correct its path",
+  "NOT-DECIDED": "fix the other findings and any missing permission (docs/permissions.md), then check again",
+};
+
 /** Blocking findings come last, where a terminal still shows them. */
 export function obstacleReport(
   findings: readonly Finding[],
@@ -53,7 +60,9 @@ export function obstacleReport(
   const verdict =
     blocking.length === 0 ? "Nothing blocks" : counted(blocking.length, "finding blocks", "findings block");
   return [
-    ...[...warnings, ...blocking].map((one) => `\n${describe(one)}`),
+    ...[...warnings, ...blocking].map(
+      (one) => `\n${describe({ ...one, repair: REPAIRS[one.code] ?? one.repair })}`,
+    ),
     `\n${verdict} stage 'baseline' (${counted(warnings.length, "warning")}). Next:`,
     ...steps.map((step, index) => `  ${index + 1}. ${step}`),
   ].join("\n");

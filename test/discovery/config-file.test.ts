@@ -80,7 +80,7 @@ describe("a generated config file", () => {
   it("is followed by the findings and the next steps", () => {
     const checked = { stack: "move", configFile: undefined, text: "", saved: true };
     expect(obstacleReport([UNDECIDED("etcd", "was not read")], checked)).toMatch(
-      /repair: [^]*1 finding blocks[^]*1\. .*make adopt STACK=move\n/,
+      /repair: fix the other[^]*1 finding blocks[^]*1\. .*make adopt STACK=move\n/,
     );
     expect(obstacleReport([], { ...checked, saved: false })).toMatch(/Nothing blocks.*\n {2}1\. .*WRITE=1/);
   });
