@@ -27,7 +27,7 @@ export const INVENTORY_PARTS: Sources<Inventory> = {
   volumeLimits: ["the nodes' volume limits", "kubectl get csinodes -o json"],
 };
 
-export const AWS_PARTS: Sources<AwsFacts> = {
+export const AWS_PARTS: Sources<Omit<AwsFacts, "classicUnread">> = {
   region: ["the region", "aws ec2 describe-subnets"],
   vpcs: ["VPCs", "aws ec2 describe-vpcs"],
   subnets: ["subnets", "aws ec2 describe-subnets"],
@@ -36,7 +36,10 @@ export const AWS_PARTS: Sources<AwsFacts> = {
   instances: ["instances", "aws ec2 describe-instances"],
   groups: ["Auto Scaling groups", "aws autoscaling describe-auto-scaling-groups"],
   targetGroups: ["target groups", "aws elbv2 describe-target-groups, and describe-target-health for each"],
-  loadBalancers: ["load balancers", "aws elbv2 describe-load-balancers"],
+  loadBalancers: [
+    "load balancers",
+    "aws elbv2 describe-load-balancers, and in copy mode aws elb describe-load-balancers",
+  ],
   securityGroups: ["security groups", "aws ec2 describe-security-groups"],
   records: ["records", "aws route53 list-resource-record-sets"],
   volumes: ["EBS volumes", "aws ec2 describe-volumes"],
@@ -53,6 +56,7 @@ export const WORLD_PARTS = {
   named: ["the Name tags of EC2 resources", LIVE_ONLY],
   now: ["the time", "the caller's clock"],
   objects: ["all objects, including custom resources", "kubectl get -o json, as shown in the help"],
+  privateZones: ["the VPCs' private hosted zones", LIVE_ONLY],
   ranges: ["the CIDRs", "the stack's config file"],
   resources: ["planned resources", "pulumi preview --json"],
   snapshot: ["the etcd snapshot", "its file, or the evidence of the command that took it"],

@@ -3,12 +3,15 @@ import type { V1Container, V1Pod, V1Service } from "@kubernetes/client-node";
 import type { PodFacts, ServiceFacts } from "../analysis/inventory.ts";
 import { plainName } from "../analysis/support/hosts.ts";
 
-/** Sources: external-dns, docs/flags.md; kOps, dns-controller/cmd/dns-controller/main.go. */
+/** Sources: external-dns, docs/flags.md and pkg/apis/externaldns/types.go; kOps, dns-controller/cmd/dns-controller/main.go. */
 const FLAGS = [
   "domain-filter",
   "dry-run",
   "exclude-domains",
+  "migrate-from-txt-owner",
   "policy",
+  "regex-domain-exclusion",
+  "regex-domain-filter",
   "registry",
   "txt-encrypt-enabled",
   "txt-owner-id",

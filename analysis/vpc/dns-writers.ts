@@ -49,13 +49,18 @@ function externalDnsOwns(
   const entries = records
     .filter((one) => one.type === "TXT" && one.zoneId === zoneId && names.includes(one.name))
     .map(({ values }) => values.flatMap((value) => value.replaceAll('"', "").split(",")));
-  const owner = `external-dns/owner=${flag("txt-owner-id") ?? "default"}`;
-  if (entries.some((entry) => entry.includes("heritage=external-dns") && entry.includes(owner))) return "yes";
+  const ownedBy = (id: string): boolean =>
+    entries.some(
+      (entry) => entry.includes("heritage=external-dns") && entry.includes(`external-dns/owner=${id}`),
+    );
+  if ([flag("txt-owner-id") ?? "default", ...(flags["migrate-from-txt-owner"] ?? [])].some(ownedBy))
+    return "yes";
   return incomplete || (isOn(flag("txt-encrypt-enabled")) && entries.length > 0) ? "maybe" : "no";
 }
 
 const isOn = (value: string | undefined): boolean => value === "true" || value === "1";
 
+/** Source: external-dns, endpoint/domain_filter.go and ZoneIDFilter. */
 function inScope(flags: Flags, zoneId: string | undefined, name: string): boolean {
   const list = (key: string): string[] => (flags[key] ?? []).filter((value) => value !== "");
   const covers = (filter: string): boolean => {
@@ -63,16 +68,18 @@ function inScope(flags: Flags, zoneId: string | undefined, name: string): boolea
     return domain.startsWith(".") ? name.endsWith(domain) : `.${name}`.endsWith(`.${domain}`);
   };
   const [domains, zones] = [list("domain-filter"), list("zone-id-filter")];
+  // A regex overrides both lists of domains. It has Go's syntax, so it is assumed to match.
+  const hasRegex = [...list("regex-domain-filter"), ...list("regex-domain-exclusion")].length > 0;
+  const listed = !list("exclude-domains").some(covers) && (domains.length === 0 || domains.some(covers));
   return (
-    !list("exclude-domains").some(covers) &&
-    (domains.length === 0 || domains.some(covers)) &&
+    (hasRegex || listed) &&
     (zones.length === 0 || zoneId === undefined || zones.some((id) => `/hostedzone/${zoneId}`.endsWith(id)))
   );
 }
 
 const TYPE = "%{record_type}";
 
-/** The names of a record's TXT entries, without and with its type. Source: external-dns, docs/registry/txt.md and registry/txt.go. */
+/** The names of a record's TXT entries, without and with its type. Source: external-dns, docs/registry/txt.md and ToTXTName. */
 function registryNames(flags: Flags, name: string): string[] {
   const [prefix = "", suffix = "", wildcard = ""] = [
     "txt-prefix",
@@ -111,6 +118,6 @@ function describe(
   const scale = `run: kubectl -n ${owner.namespace} scale ${owner.kind.toLowerCase()} ${owner.name} --replicas=0`;
   return {
     text,
-    stop: tool === undefined ? scale : `pause ${tool}, which would scale it back up, and ${scale}`,
+    stop: tool === undefined ? scale : `keep ${tool} from scaling it back up, and ${scale}`,
   };
 }

@@ -16,7 +16,10 @@ export interface NodeData {
 }
 type Kept = Pick<NodeData, "what" | "rescue" | "certain">;
 
-/** Storage systems use raw devices or ordinary-looking paths, so they are recognised by the labels of their pods. */
+/**
+ * Storage systems use raw devices or ordinary-looking paths, so they are recognised by the labels of their pods.
+ * Sources: Rook, `AppName` in packages osd and mon; Longhorn, chart/templates/daemonset-sa.yaml; Portworx's `pxctl` instructions.
+ */
 const STORAGE_SYSTEMS = [
   ["app", "rook-ceph-osd", "a Ceph OSD"],
   ["app", "rook-ceph-mon", "a Ceph monitor's store"],

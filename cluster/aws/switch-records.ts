@@ -19,7 +19,10 @@ export interface NewTarget {
 /** Returns null for a record that stays as it is. */
 export type Retarget = (record: RecordFacts) => NewTarget | null;
 
-/** A request may have 32,000 characters of values, and each record contributes two names of up to 100. */
+/**
+ * A request may have 1,000 values with 32,000 characters in all (Route 53 developer guide, "Quotas").
+ * Each record contributes two load balancer names of about 100 characters at most.
+ */
 const RECORDS_PER_REQUEST = 150;
 const ATTEMPTS = 3;
 

@@ -130,6 +130,7 @@ export class AwsFiles {
       securityGroups: this.#map("SecurityGroups", securityGroupFacts),
       records: records ?? [],
       volumes: this.#map("Volumes", volumeFacts),
+      classicUnread: !this.#parts.has("LoadBalancerDescriptions"),
       unread: [
         ...unread,
         ...(region === null ? (["region"] as const) : []),

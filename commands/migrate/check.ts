@@ -129,6 +129,8 @@ function ofCluster(all: AwsFacts, access: AwsAccess): AwsFacts {
   const inside = ({ vpcId }: { readonly vpcId: string }): boolean => ids?.has(vpcId) ?? true;
   return {
     ...aws,
+    ...(access.classic === true &&
+      aws.classicUnread === true && { unread: [...(aws.unread ?? []), "loadBalancers" as const] }),
     vpcs,
     subnets: aws.subnets.filter(inside),
     routeTables: aws.routeTables.filter(inside),

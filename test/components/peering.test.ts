@@ -123,6 +123,22 @@ describe("GroupAdmission", () => {
       });
   });
 
+  it("adds TCP and UDP ranges only to the group that asks for them", async () => {
+    const [one, ...others] = admission.groups;
+    const groups = [{ ...one, portRanges: true }, ...others] as const;
+    const { declared, made } = await declare(() => new GroupAdmission("admit", { ...admission, groups }));
+    const rules = ofType(declared, "aws:vpc/securityGroupIngressRule:SecurityGroupIngressRule");
+    const keys = ["securityGroupId", "referencedSecurityGroupId", "ipProtocol", "fromPort", "toPort"];
+    expect(rules.map(({ inputs }) => keys.map((key) => inputs[key])).sort()).toEqual([
+      ["sg-new", "sg-old", "-1", undefined, undefined],
+      ["sg-old", "sg-new", "-1", undefined, undefined],
+      ["sg-old", "sg-new", "tcp", 1, 65_535],
+      ["sg-old", "sg-new", "udp", 1, 65_535],
+    ]);
+    expect(new Set(rules.map(({ name }) => name)).size).toBe(4);
+    expect(made.resources).toHaveLength(4);
+  });
+
   it("waits for the acceptance that it is given", async () => {
     const { declared } = await declare(() => {
       const { accepter } = new Peering("peer", peering);

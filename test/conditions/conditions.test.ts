@@ -16,6 +16,7 @@ import { serverPodCases } from "./server-pod-cases.ts";
 import { serverVolumeCases } from "./server-volume-cases.ts";
 import { awsCases } from "./vpc-aws-cases.ts";
 import { controlPlaneCases } from "./vpc-control-plane-cases.ts";
+import { copyCases } from "./vpc-copy-cases.ts";
 import { dnsCases } from "./vpc-dns-cases.ts";
 import { ingressCases } from "./vpc-ingress-cases.ts";
 import { fitCases } from "./vpc-fit-cases.ts";
@@ -46,6 +47,7 @@ const cases: readonly Case[] = [
   ...trafficCases,
   ...ingressCases,
   ...controlPlaneCases,
+  ...copyCases,
   ...dnsCases,
   ...fitCases,
   ...nameCases,
@@ -76,7 +78,8 @@ describe("each condition", () => {
         cases.filter((one) => (one.finds.length === 0) === holds).map((one) => one.demand.condition),
       ),
     ];
-    expect(tried(true).sort()).toEqual(Object.keys(CONDITIONS).sort());
+    // `owner-paused` cannot hold: it always warns, because nothing shows whether the owner's tool is paused.
+    expect([...tried(true), "owner-paused"].sort()).toEqual(Object.keys(CONDITIONS).sort());
     expect(tried(false).sort()).toEqual(Object.keys(CONDITIONS).sort());
   });
 });
@@ -93,6 +96,7 @@ describe("the registry", () => {
       "attachments-gone",
       "aws-gone",
       "balancer-idle",
+      "balancer-serving",
       "balancers-listed",
       "budget-present",
       "budgets-healthy",
@@ -112,9 +116,14 @@ describe("the registry", () => {
       "etcd-volumes-listed",
       "foreign-targets-none",
       "group-nodes-ready",
+      "groups-copyable",
       "groups-empty",
+      "groups-given-up",
+      "groups-held",
       "groups-quiet",
+      "groups-released",
       "ingress-adoptable",
+      "ingress-matches",
       "join-config-fits",
       "kept-until",
       "kops-names-follow",
@@ -146,12 +155,14 @@ describe("the registry", () => {
       "only-cordoned",
       "other-etcd-members",
       "other-member-movable",
+      "owner-paused",
       "peering-active",
       "peering-gone",
       "peering-unused",
       "pinned-moved",
       "processes-active",
       "records-point-to",
+      "rules-kept",
       "security-group-free",
       "security-group-there",
       "service-balancers-moved",
@@ -170,6 +181,7 @@ describe("the registry", () => {
       "upgrade-path",
       "volume-zones",
       "volumes-fit",
+      "volumes-follow",
       "volumes-listed",
       "volumes-retained",
       "vpc-available",

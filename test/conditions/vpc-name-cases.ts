@@ -148,6 +148,11 @@ export const nameCases: readonly Case[] = [
   ...["--txt-owner-id=$(ID)", "--registry=dynamodb"].map((flag) =>
     given(flag, switchable(), owned(NAME, flag), "warn RECORD-CONTROLLED"),
   ),
+  ...[
+    ["--domain-filter=example.org", "--regex-domain-filter=example"],
+    ["--exclude-domains=example.com", "--regex-domain-exclusion=internal"],
+    ["--txt-owner-id=next", "--migrate-from-txt-owner=prod"],
+  ].map((flags) => given(flags.join(" "), switchable(), owned(NAME, ...flags), CONTROLLED)),
   given("dns-controller", switchable(), kops(NAME), CONTROLLED),
   given("dns-controller with other names", switchable(), kops("other.example.com")),
 ];

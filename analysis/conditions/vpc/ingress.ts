@@ -194,6 +194,8 @@ export const balancerServing = condition(
       const { name, targets } = aws.targetGroups.find((one) => one.arn === arn) ?? notRead();
       return { what: `target group ${name}`, targets, repair: TARGETS_UNHEALTHY.repair };
     });
+    // Files do not show the health of a Classic Load Balancer's instances.
+    if (found.kind === "classic" && aws.unread !== undefined) notRead();
     if (found.targets !== undefined)
       groups.push({
         what: subject,

@@ -38,7 +38,7 @@ const KOPS: OwnerTool = {
   giveUp: ({ tags }) =>
     `run \`kops edit instancegroup ${shellWord(tags["kops.k8s.io/instancegroup"] ?? "NAME")} --set spec.minSize=0 --set spec.maxSize=0\`. After editing all drained groups, run \`kops update cluster --yes ${KEEP_DNS}\` without --prune, using the kOps version that last updated the cluster. Do not delete the instance group, because its copy boots from its configuration`,
   keepRules:
-    "never run `kops update cluster` with --prune, which revokes the new nodes' rule in the control plane's security group. If your kOps has no such flag, check that its dry run deletes no SecurityGroupRule",
+    "never run `kops update cluster` with --prune, which revokes the new nodes' rules for IP-in-IP (Calico, kube-router), for all protocols and for port 443 in the control plane's security group. If your kOps has no such flag, check that its dry run deletes no SecurityGroupRule",
   keepApiName: `always run \`kops update cluster\` with \`${KEEP_DNS}\``,
   remove:
     "Keep the instance groups with `minSize: 0` and `maxSize: 0`. `kops delete instancegroup` does not terminate the copies, but kOps then stops updating the configuration that they boot from, and kops-controller admits only the IAM roles of the remaining instance groups.",
@@ -72,7 +72,10 @@ const CLUSTER_API: OwnerTool = {
   ],
 };
 
-/** Source: the Terraform AWS provider's notes on inline blocks in aws_route_table and aws_security_group. */
+/**
+ * Sources in terraform-provider-aws: the notes on inline blocks in aws_route_table and aws_security_group;
+ * the update of aws_autoscaling_group (resumes what suspended_processes does not list).
+ */
 const TERRAFORM: OwnerTool = {
   name: "Terraform",
   reverts:

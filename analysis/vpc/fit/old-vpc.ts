@@ -27,10 +27,11 @@ const ROUTE_TO_PODS = defineRule({
   repair: "change to a CNI that encapsulates pod traffic, then delete these routes",
 });
 
+/** Source: VPC peering guide, on transitive peering and edge-to-edge routing. */
 const ROUTE_NOT_COPIED = defineRule({
   code: "ROUTE-NOT-COPIED",
   severity: "warn",
-  rule: "the new VPC cannot use the old VPC's gateways, endpoints or other peerings, because peering is not transitive (VPC peering guide)",
+  rule: "the new VPC cannot use the old VPC's gateways, gateway endpoints or other peerings, because peering is not transitive",
   repair:
     "if nodes or pods need these destinations, connect the new VPC to them after stage 'network' and before stage 'workers'",
 });

@@ -130,6 +130,7 @@ function problemOf(
   });
 }
 
+/** Sources: Karpenter's NodePoolLabelKey and the earlier ProvisionerNameLabelKey; Cluster API's MachineAnnotation. */
 function ungrouped({ name, labels, annotations }: NodeFacts): Finding {
   const outside = "outside any Auto Scaling group";
   if ("karpenter.sh/nodepool" in labels || "karpenter.sh/provisioner-name" in labels)
