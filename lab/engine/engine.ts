@@ -300,6 +300,7 @@ export interface Deployment {
   readonly deployment: {
     readonly resources?: readonly {
       readonly urn: string;
+      readonly id?: string;
       readonly type: string;
       readonly inputs?: Readonly<Record<string, unknown>>;
       readonly outputs?: Readonly<Record<string, unknown>>;

@@ -6,6 +6,7 @@ import { compare, type Comparison } from "./comparison.ts";
 const Policy = z.object({
   Statement: z.array(
     z.object({
+      Sid: z.string().default(""),
       Effect: z.literal("Allow"),
       Action: z.union([z.string(), z.array(z.string())]),
       Condition: z
@@ -53,13 +54,21 @@ function actionsOf({ operation, withTags }: StackCall): string[] {
   ];
 }
 
-export function compareIam(policy: string, calls: readonly StackCall[]): Comparison {
-  const grants = Policy.parse(JSON.parse(policy)).Statement.flatMap(({ Action, Condition }) =>
-    [Action].flat().map((text) => ({ text, needsTag: Condition !== undefined })),
+/** @param onOld  whether a call names an old resource, which a statement whose Sid starts with "New" does not cover */
+export function compareIam(
+  policy: string,
+  calls: readonly StackCall[],
+  onOld?: (call: StackCall) => boolean,
+): Comparison {
+  const grants = Policy.parse(JSON.parse(policy)).Statement.flatMap(({ Sid, Action, Condition }) =>
+    [Action]
+      .flat()
+      .map((text) => ({ text, needsTag: Condition !== undefined, onlyNew: Sid.startsWith("New") })),
   );
   const needs = calls.flatMap((call) =>
     actionsOf(call).map((action) => ({
       action,
+      old: onOld?.(call) === true,
       tagged: call.untagged.length === 0,
       text: [action, ...call.untagged.map((id) => `on ${id}, which lacks the cluster's tag`)].join(" "),
     })),
@@ -67,7 +76,9 @@ export function compareIam(policy: string, calls: readonly StackCall[]): Compari
   return compare(
     grants,
     needs,
-    ({ text, needsTag }, { action, tagged }) =>
-      (tagged || !needsTag) && (text.endsWith("*") ? action.startsWith(text.slice(0, -1)) : action === text),
+    ({ text, needsTag, onlyNew }, { action, tagged, old }) =>
+      !(old && onlyNew) &&
+      (tagged || !needsTag) &&
+      (text.endsWith("*") ? action.startsWith(text.slice(0, -1)) : action === text),
   );
 }

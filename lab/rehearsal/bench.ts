@@ -54,7 +54,7 @@ export class Bench {
   readonly options: BenchOptions;
   readonly lab: Lab;
   readonly engine: Engine;
-  readonly #configFile: string;
+  readonly configFile: string;
   readonly #around: Surroundings | undefined;
   readonly #readOnly: { from: number; to: number }[] = [];
   #config: StackConfigValues;
@@ -69,7 +69,7 @@ export class Bench {
     this.options = options;
     this.lab = lab;
     this.engine = engine;
-    this.#configFile = configFile;
+    this.configFile = configFile;
     this.#around = around;
     this.#config = {};
   }
@@ -128,19 +128,32 @@ export class Bench {
 
   /** Runs `make adopt WRITE=1`. Returns what it printed; `config` then has the ids that it wrote. */
   async adopt(): Promise<string> {
-    const { project, stack, signal } = this.options;
-    const settings = [`STACK=${stack}`, `CONFIG=${path.relative(project, this.#configFile)}`, "WRITE=1"];
-    // --old-file: the packages must not be installed again while a lab runs from them.
-    const adopting = execa("make", ["--old-file=node_modules/.ready", "adopt", ...settings], {
-      cwd: project,
-      env: { ...engineEnvironment(this.engine.options, false), MAKEFLAGS: "" },
-      extendEnv: false,
-      ...(signal === undefined ? {} : { cancelSignal: signal }),
-    });
-    const { stderr } = await this.#reading(adopting);
-    const { config } = parseYaml(await readFile(this.#configFile, "utf8")) as { config: StackConfigValues };
+    const { code, printed } = await this.makeAdopt([]);
+    if (code !== 0) throw new Error(`make adopt failed:\n${printed}`);
+    const { config } = parseYaml(await readFile(this.configFile, "utf8")) as { config: StackConfigValues };
     this.#config = { ...this.#config, vpc: config["cluster-migration:vpc"] };
-    return stderr;
+    return printed;
+  }
+
+  /** Runs `make adopt WRITE=1` on the stack's config file, with more variables. It does not change `config`. */
+  async makeAdopt(variables: readonly string[]): Promise<{ code: number | undefined; printed: string }> {
+    const { project, stack, signal } = this.options;
+    const settings = [`STACK=${stack}`, `CONFIG=${path.relative(project, this.configFile)}`, "WRITE=1"];
+    // --old-file: the packages must not be installed again while a lab runs from them.
+    const adopting = execa(
+      "make",
+      ["--old-file=node_modules/.ready", "--no-print-directory", "adopt", ...settings, ...variables],
+      {
+        cwd: project,
+        env: { ...engineEnvironment(this.engine.options, false), MAKEFLAGS: "" },
+        extendEnv: false,
+        reject: false,
+        all: true,
+        ...(signal === undefined ? {} : { cancelSignal: signal }),
+      },
+    );
+    const { exitCode, all } = await this.#reading(adopting);
+    return { code: exitCode, printed: all };
   }
 
   get awsCalls(): readonly StackCall[] {
@@ -166,9 +179,9 @@ export class Bench {
     return ["lab/bin/on-node", "--lab", path.join(this.options.dir, "cluster"), "{node}", "--"];
   }
 
-  preview(stage?: string): Promise<EngineResult> {
+  preview(stage?: string, diff = false): Promise<EngineResult> {
     return this.#reading(
-      this.#at(stage, () => this.engine.startPreview({ policyPacks: this.options.policyPacks })),
+      this.#at(stage, () => this.engine.startPreview({ policyPacks: this.options.policyPacks, diff })),
     );
   }
 
@@ -220,7 +233,7 @@ export class Bench {
     );
     // In quotes: the engine's YAML takes an unquoted 2012-10-17 for a date.
     await writeFile(
-      this.#configFile,
+      this.configFile,
       toYaml({ config }, { defaultStringType: "QUOTE_DOUBLE", defaultKeyType: "PLAIN" }),
     );
   }

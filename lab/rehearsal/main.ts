@@ -3,6 +3,8 @@ import path from "node:path";
 import { parseArgs } from "node:util";
 import { SERVER_STAGES } from "../../plans/server/order.ts";
 import { ensurePlan } from "../../toolchain/index.ts";
+import { isShape, SHAPES } from "../shapes/index.ts";
+import { COPY_ENDS, runCopy } from "./copy/index.ts";
 import { isMistake, MISTAKES } from "./mistakes.ts";
 import type { RehearsalOptions } from "./options.ts";
 import { freshFolder, ownFolder } from "./out-folder.ts";
@@ -22,6 +24,7 @@ real etcd and API servers, and the real talosctl.
 
   --plan NAME    vpc, server or upgrade (default: vpc)
   --size NAME    plan vpc: small (2 pools, 12 nodes, 60 pods) or full (24 pools, 72 groups, 200 nodes, 3,000 pods)
+  --shape NAME   plan vpc in copy mode, on a cluster as this tool builds it: ${Object.keys(SHAPES).join(", ")}
   --rate NUMBER  plan vpc: requests per second (default: 60)
   --mistake NAME plan vpc: take a step out of order and stop; the rehearsal must fail. Can be repeated.
                  One of ${Object.keys(MISTAKES).join(", ")};
@@ -29,7 +32,8 @@ real etcd and API servers, and the real talosctl.
   --out DIR      artefacts, evidence and the report, relative to the project (default: out/rehearsal);
                  emptied first, if a rehearsal made it
   --etcd-machines plan vpc: give each control-plane member separate machines for its API server and etcd
-  --last STAGE   end after this stage; for plan vpc, only baseline (the old VPC is adopted) or retired (the workers have moved)
+  --last STAGE   end after this stage; for plan vpc, only baseline (the old VPC is adopted) or retired (the workers have moved);
+                 with --shape, one of ${COPY_ENDS.join(", ")}
   --keep         leave the lab's logs and the stack's state in .lab/ for inspection
 `;
 
@@ -43,6 +47,7 @@ function parse() {
     options: {
       plan: { type: "string", default: "vpc" },
       size: { type: "string", default: "small" },
+      shape: { type: "string" },
       rate: { type: "string", default: "60" },
       mistake: { type: "string", multiple: true, default: [] },
       out: { type: "string", default: "out/rehearsal" },
@@ -61,7 +66,7 @@ async function main(): Promise<number> {
   } catch (error) {
     return usage((error as Error).message);
   }
-  const { plan, size } = values;
+  const { plan, size, shape } = values;
   if (values.help) {
     process.stdout.write(HELP);
     return 0;
@@ -78,7 +83,15 @@ async function main(): Promise<number> {
   if (!(rate > 0 && rate <= 500)) return usage(`--rate ${values.rate}: a number from 1 to 500`);
 
   const last = EARLY_ENDS.find((one) => one === values.last);
-  if (plan === "vpc" && values.last !== undefined && last === undefined)
+  const copyEnd = COPY_ENDS.find((one) => one === values.last);
+  if (shape !== undefined) {
+    if (!isShape(shape)) return usage(`there is no shape '${shape}'`);
+    if (plan !== "vpc" || size !== "small" || mistakes.length > 0 || values["etcd-machines"])
+      return usage(
+        "--shape needs plan vpc, and cannot be combined with --size, --mistake or --etcd-machines",
+      );
+    if (values.last !== copyEnd) return usage(`with --shape, --last is one of ${COPY_ENDS.join(", ")}`);
+  } else if (plan === "vpc" && values.last !== undefined && last === undefined)
     return usage(`--last ${values.last}: plan vpc is rehearsed to its end, to 'baseline' or to 'retired'`);
   if (plan === "server" && values.last !== undefined && !SERVER_STAGES.some((one) => one === values.last))
     return usage(`--last ${values.last}: the stages of plan server are ${SERVER_STAGES.join(", ")}`);
@@ -126,6 +139,7 @@ async function main(): Promise<number> {
   const report = new Report(`Rehearsal of plan ${plan}`, progress, stop.signal);
   try {
     if (plan === "upgrade") await runUpgrade(options, report);
+    else if (shape !== undefined) await runCopy({ ...options, shape, rate, last: copyEnd }, report);
     else if (plan === "server")
       await runServer(
         {

@@ -26,6 +26,18 @@ export function refused(result: EngineResult, code: string): string {
   return `refused with ${code}`;
 }
 
+/** Only errors count, because a warning may contain the same words. */
+export function refusedNaming(result: EngineResult, words: readonly string[]): string {
+  if (result.code === 0) throw new Error(`was not refused:\n${result.stdout}`);
+  const errors = result.events
+    .flatMap(({ diagnosticEvent: one }) => (one?.severity === "error" ? [one.message] : []))
+    .join("\n");
+  const missing = words.filter((word) => !errors.includes(word));
+  if (missing.length > 0)
+    throw new Error(`the refusal does not name ${missing.join(", ")}:\n${said(result)}`);
+  return `the refusal names ${words.join(", ")}`;
+}
+
 function said(result: EngineResult): string {
   return `${result.command} ended with ${result.code ?? result.signal ?? "nothing"}\n${result.stdout}\n${result.stderr}`;
 }

@@ -22,7 +22,10 @@ import { createWorkload } from "./vpc-workload.ts";
 
 export interface VpcLabOptions {
   readonly project: string;
-  readonly size: VpcSize;
+  /** Default: no workload. */
+  readonly size?: VpcSize;
+  /** The name of the hosted zone. */
+  readonly zone?: string;
   /** Simulated AWS seconds per lab second. */
   readonly factor: number;
   readonly progress: (line: string) => void;
@@ -52,7 +55,7 @@ export class VpcLab implements Surroundings {
   readonly octets: Octets;
   readonly place: VpcPlace;
 
-  #controlPlane: { stop(): Promise<void> } | undefined;
+  readonly #parts: { stop(): Promise<void> }[] = [];
 
   private constructor(cloud: Cloud, dataPlane: DataPlane, octets: Octets, place: VpcPlace) {
     this.cloud = cloud;
@@ -87,8 +90,9 @@ export class VpcLab implements Surroundings {
       });
       stops.push(() => dataPlane.stop());
       cloud.attach(dataPlane);
-      const zoneId = await createZone(cloud);
-      await createWorkload(openCluster({ kubeconfig: lab.kubeconfig, context: lab.context }), size);
+      const zoneId = await createZone(cloud, options.zone ?? NAMES.zone);
+      if (size !== undefined)
+        await createWorkload(openCluster({ kubeconfig: lab.kubeconfig, context: lab.context }), size);
       const relative = (file: string): string => path.relative(project, file);
       return new VpcLab(cloud, dataPlane, octets, {
         octets,
@@ -123,9 +127,9 @@ export class VpcLab implements Surroundings {
     }
   }
 
-  /** A control plane that grew in this cloud: it is stopped with it. */
-  surround(controlPlane: { stop(): Promise<void> }): void {
-    this.#controlPlane = controlPlane;
+  /** Registers a control plane or a controller, which is then stopped with the cloud. */
+  surround(part: { stop(): Promise<void> }): void {
+    this.#parts.push(part);
   }
 
   get env(): Readonly<Record<string, string>> {
@@ -141,7 +145,7 @@ export class VpcLab implements Surroundings {
   }
 
   async stop(): Promise<void> {
-    await this.#controlPlane?.stop();
+    for (const part of this.#parts) await part.stop();
     await this.dataPlane.stop();
     await this.cloud.stop();
     this.octets.release();
@@ -155,7 +159,7 @@ const SHORT_SOA: Omit<ResourceRecordSet, "Name"> = {
 };
 
 /** The program does not manage the zone, which exists before and after any cluster. */
-async function createZone(cloud: Cloud): Promise<string> {
+async function createZone(cloud: Cloud, zone: string): Promise<string> {
   const client = new Route53Client({
     region: REGION,
     endpoint: cloud.endpoint,
@@ -163,7 +167,7 @@ async function createZone(cloud: Cloud): Promise<string> {
   });
   try {
     const made = await client.send(
-      new CreateHostedZoneCommand({ Name: `${NAMES.zone}.`, CallerReference: "rehearsal" }),
+      new CreateHostedZoneCommand({ Name: `${zone}.`, CallerReference: "rehearsal" }),
     );
     const id = (made.HostedZone?.Id ?? "").replace("/hostedzone/", "");
     // Resolvers asked before the first record is there would remember for 15 minutes that there is none.
@@ -171,7 +175,7 @@ async function createZone(cloud: Cloud): Promise<string> {
       new ChangeResourceRecordSetsCommand({
         HostedZoneId: id,
         ChangeBatch: {
-          Changes: [{ Action: "UPSERT", ResourceRecordSet: { Name: `${NAMES.zone}.`, ...SHORT_SOA } }],
+          Changes: [{ Action: "UPSERT", ResourceRecordSet: { Name: `${zone}.`, ...SHORT_SOA } }],
         },
       }),
     );

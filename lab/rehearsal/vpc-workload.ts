@@ -45,16 +45,16 @@ async function createIngress(api: Api, replicas: number): Promise<void> {
   await create(api, `/apis/apps/v1/namespaces/${namespace}/deployments`, made);
 }
 
-async function create(api: Api, at: string, body: unknown): Promise<void> {
+export async function create(api: Api, at: string, body: unknown): Promise<void> {
   await api.request(at, { method: "POST", body });
 }
 
-const budget = (app: string, maxUnavailable: number | string) => ({
+export const budget = (app: string, maxUnavailable: number | string) => ({
   metadata: { name: app },
   spec: { maxUnavailable, selector: { matchLabels: { app } } },
 });
 
-function deployment(app: string, replicas: number, topologyKey: string) {
+export function deployment(app: string, replicas: number, topologyKey: string, container: object = {}) {
   const labels = { app };
   const spec: { nodeSelector?: Record<string, string>; [key: string]: unknown } = {
     terminationGracePeriodSeconds: GRACE_SECONDS,
@@ -71,6 +71,7 @@ function deployment(app: string, replicas: number, topologyKey: string) {
         name: app,
         image: "registry.k8s.io/pause:3.10",
         resources: { requests: { cpu: "50m", memory: "32Mi" } },
+        ...container,
       },
     ],
   };

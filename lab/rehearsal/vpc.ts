@@ -10,7 +10,7 @@ import { nodesOf, podsOf, type VpcSize } from "./vpc-size.ts";
 import { rehearseVpc, type VpcRehearsal } from "./vpc-stages.ts";
 
 /** Simulated AWS seconds per lab second. */
-const FACTOR = 10;
+export const FACTOR = 10;
 
 export interface VpcOptions extends RehearsalOptions {
   readonly size: VpcSize;

@@ -1,5 +1,8 @@
 /** Goes through stages of plan `vpc` one by one, each under traffic, some gone back over. */
 import { VpcConfig } from "../../config/vpc.ts";
+import { CopyConfig } from "../../config/vpc-copy.ts";
+import { meansCopy } from "../../config/vpc-mode.ts";
+import { copyPlan } from "../../plans/vpc/copy/index.ts";
 import { vpcPlan } from "../../plans/vpc/index.ts";
 import type { Bench, StackConfigValues } from "./bench.ts";
 import type { Report } from "./report.ts";
@@ -72,10 +75,10 @@ export class Walk {
 
 /** What each stage does, in the plan's own words and order. */
 export function sentences(values: StackConfigValues): ReadonlyMap<string, string> {
-  const cluster = { name: "lab", kubeconfig: "", context: "" };
-  const config = { plan: "vpc", stage: "", cluster, out: "", vpc: VpcConfig.parse(values["vpc"]) } as const;
+  const { vpc } = values;
+  const plan = meansCopy(vpc) ? copyPlan(CopyConfig.parse(vpc)) : vpcPlan({ vpc: VpcConfig.parse(vpc) });
   // Whatever the cluster is: this plan's stages follow from the config alone.
-  const made = vpcPlan(config).make({ clusterUid: "", serverVersion: "", nodes: [] });
+  const made = plan.make({ clusterUid: "", serverVersion: "", nodes: [] });
   if (!made.ok) throw new Error("the rehearsal's own config makes no plan");
   return new Map(made.plan.stages.map(({ name, does }) => [name, does]));
 }

@@ -1,6 +1,7 @@
 /** Observes the cluster from outside while a rehearsal goes on: the requests of its clients, and the API server's watch. */
 import path from "node:path";
 import { logOf, layoutOf } from "../cluster/layout.ts";
+import type { BuiltShape } from "../shapes/shape.ts";
 import { startTraffic, type Traffic, type TrafficData } from "../traffic/index.ts";
 import { blindGaps } from "../watch/evictions.ts";
 import { startWatch, type Watch, type WorldData } from "../watch/index.ts";
@@ -13,6 +14,12 @@ const LEAST_REQUESTS = 10_000;
 const LEAST_SECONDS = 180;
 /** As long as impatient clients wait. Less would count a busy machine's slow answers as dropped requests. */
 const REQUEST_LIMIT_SECONDS = 10;
+
+interface WatchedOptions {
+  readonly lab: VpcLab;
+  readonly rate: number;
+  readonly targets?: BuiltShape["targets"];
+}
 
 export class Watched {
   readonly traffic: Traffic;
@@ -27,7 +34,7 @@ export class Watched {
 
   static async start(
     bench: Bench,
-    { lab, rate }: { readonly lab: VpcLab; readonly rate: number },
+    { lab, rate, targets = [{ name: NAMES.host, port: NAMES.listenerPort }] }: WatchedOptions,
   ): Promise<Watched> {
     const { signal } = bench.options;
     const stop = signal === undefined ? {} : { signal };
@@ -38,8 +45,9 @@ export class Watched {
       ...stop,
     });
     const traffic = await startTraffic({
-      name: NAMES.host,
-      port: NAMES.listenerPort,
+      ...targets[0],
+      more: targets.slice(1),
+      balancerAt: (host) => lab.dataPlane.balancerAt(host),
       dns: lab.dataPlane.dns.resolver,
       rate,
       limitSeconds: REQUEST_LIMIT_SECONDS,
