@@ -22,7 +22,9 @@ export interface AwsFacts {
   /** The volumes with the requested ids. Undefined if none were requested. */
   readonly volumes?: readonly EbsVolumeFacts[];
   /** The parts that are empty because no file has them. */
-  readonly unread?: readonly Exclude<keyof AwsFacts, "unread">[];
+  readonly unread?: readonly Exclude<keyof AwsFacts, "unread" | "classicUnread">[];
+  /** No file lists the Classic Load Balancers, so `loadBalancers` lacks them. */
+  readonly classicUnread?: boolean;
 }
 
 export interface VpcFacts {
@@ -32,6 +34,8 @@ export interface VpcFacts {
   readonly name: string | null;
   readonly cidrs: readonly string[];
   readonly available: boolean;
+  /** Only a live read in copy mode has these attributes. */
+  readonly dns?: { readonly support: boolean; readonly hostnames: boolean };
 }
 
 export interface SubnetFacts {
@@ -177,6 +181,7 @@ export interface InterfaceFacts {
   /** Usually names the service or resource that created it. */
   readonly description: string;
   readonly instanceId: string | null;
+  readonly privateIp?: string | undefined;
 }
 
 /** A resource that blocks the deletion of its VPC, other than a subnet, route table, security group or interface. */
@@ -231,6 +236,15 @@ export interface RecordFacts {
   readonly alias?: { readonly zoneId: string; readonly evaluatesHealth: boolean };
   /** Without final dots. */
   readonly values: readonly string[];
+}
+
+/** A private hosted zone's association with one VPC. Either an account or an AWS service owns the zone. */
+export interface PrivateZoneFacts {
+  readonly id: string;
+  readonly name: string;
+  readonly vpcId: string;
+  readonly account: string | null;
+  readonly service: string | null;
 }
 
 /** One resolver's answer for one name. */

@@ -11,6 +11,7 @@ export interface BalancerSettings {
   /** It also has IPv6 addresses. */
   readonly dualStack: boolean;
   readonly elasticIps: readonly string[];
+  readonly securityGroupIds?: readonly string[] | undefined;
   readonly tags: Tags;
   /** The Service whose controller created it, as `namespace/name`. */
   readonly service: string | null;

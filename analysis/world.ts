@@ -1,5 +1,12 @@
 /** The facts that conditions and checks judge. An optional field is undefined if it was not read. */
-import type { AwsFacts, DnsAnswer, InterfaceFacts, NamedFacts, VpcDependentFacts } from "./aws.ts";
+import type {
+  AwsFacts,
+  DnsAnswer,
+  InterfaceFacts,
+  NamedFacts,
+  PrivateZoneFacts,
+  VpcDependentFacts,
+} from "./aws.ts";
 import type { BalancerSettings } from "./balancers.ts";
 import type { EngineStep } from "./engine/step.ts";
 import type {
@@ -44,6 +51,8 @@ export interface World {
   readonly sources?: SourceFacts;
   /** The listeners and attributes of the load balancers in the VPCs of `aws`. */
   readonly balancers?: readonly BalancerSettings[];
+  /** The private hosted zones of the VPCs of `aws`. */
+  readonly privateZones?: readonly PrivateZoneFacts[];
   readonly dns?: readonly DnsAnswer[];
   /** Raw Kubernetes objects, including custom resources. */
   readonly objects?: readonly unknown[];
@@ -145,6 +154,7 @@ export type Need =
   | "named"
   | "now"
   | "otherEtcd"
+  | "privateZones"
   | "server"
   | "sources"
   | "talos"

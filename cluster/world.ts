@@ -114,6 +114,8 @@ const READERS: Readonly<Record<Readable, Reader>> = {
     },
   balancers: async ({ reads: { aws }, signal }) =>
     aws && { balancers: await (await import("./aws/listeners.ts")).readBalancerSettings(aws, signal) },
+  privateZones: async ({ reads: { aws }, signal }) =>
+    aws && { privateZones: await (await import("./aws/private-zones.ts")).readPrivateZones(aws, signal) },
   dns: async ({ reads: { dns, aws }, signal }) => dns && { dns: await readDns(dns, aws, signal) },
 
   etcd: async ({ reads, signal, onFailure }, needs) => {

@@ -4,6 +4,19 @@ import { childOf } from "./child-options.ts";
 import { slug } from "./network.ts";
 import { tagsOf } from "./tags.ts";
 
+export interface Traffic {
+  readonly ipProtocol: string;
+  readonly fromPort?: number;
+  readonly toPort?: number;
+}
+
+const ALL: readonly Traffic[] = [{ ipProtocol: "-1" }];
+
+function suffixOf({ ipProtocol, fromPort, toPort }: Traffic): string {
+  if (ipProtocol === "-1") return "";
+  return ["", ipProtocol, fromPort ?? [], toPort ?? []].flat().join("-");
+}
+
 export interface AdmittedGroup {
   /** Used in resource names, so it must not change. */
   readonly name: string;
@@ -13,11 +26,10 @@ export interface AdmittedGroup {
    * Load Balancer, whose targets see the clients' addresses (Elastic Load Balancing, "Target security groups").
    */
   readonly clients?: { readonly port: number; readonly cidrs: readonly string[] };
-  /**
-   * Also allows all TCP and UDP ports as ranges. `kops update --prune` revokes foreign rules for all protocols from the control plane's group,
-   * but leaves ranges alone (kubernetes/kops, awstasks/securitygroup.go, PortRemovalRule).
-   */
-  readonly portRanges?: boolean;
+  /** What it accepts from the first group. Default: all traffic. */
+  readonly accepts?: readonly Traffic[] | undefined;
+  /** What the first group accepts from it. Default: all traffic. */
+  readonly sends?: readonly Traffic[] | undefined;
 }
 
 export interface GroupAdmissionArgs {
@@ -27,7 +39,7 @@ export interface GroupAdmissionArgs {
 }
 
 /**
- * Allows all traffic between security groups. Groups in two VPCs can reference each other only over an active peering within
+ * Allows traffic between security groups. Groups in two VPCs can reference each other only over an active peering within
  * one region, so pass its accepter in `dependsOn` (docs.aws.amazon.com/vpc/latest/peering/vpc-peering-security-groups.html).
  */
 export class GroupAdmission extends pulumi.ComponentResource {
@@ -51,18 +63,14 @@ export class GroupAdmission extends pulumi.ComponentResource {
         },
         childOf(this, opts),
       );
-    const allow = (to: AdmittedGroup, from: AdmittedGroup): aws.SecurityGroupIngressRule[] => {
-      const source = {
-        referencedSecurityGroupId: from.securityGroupId,
-        description: "Members of the other group",
-      };
-      return [
-        rule(to, from.name, { ...source, ipProtocol: "-1" }),
-        ...(to.portRanges === true ? ["tcp", "udp"] : []).map((ipProtocol) =>
-          rule(to, `${from.name}-${ipProtocol}`, { ...source, ipProtocol, fromPort: 1, toPort: 65_535 }),
-        ),
-      ];
-    };
+    const allow = (to: AdmittedGroup, from: AdmittedGroup, traffic = ALL): aws.SecurityGroupIngressRule[] =>
+      traffic.map((one) =>
+        rule(to, from.name + suffixOf(one), {
+          referencedSecurityGroupId: from.securityGroupId,
+          description: "Members of the other group",
+          ...one,
+        }),
+      );
     const clients = args.groups.flatMap((to) => {
       const { port, cidrs } = to.clients ?? { port: 0, cidrs: [] };
       return cidrs.map((cidrIpv4) =>
@@ -76,7 +84,10 @@ export class GroupAdmission extends pulumi.ComponentResource {
       );
     });
     this.resources = [
-      ...others.flatMap((other) => [...allow(first, other), ...allow(other, first)]),
+      ...others.flatMap((other) => [
+        ...allow(first, other, other.sends),
+        ...allow(other, first, other.accepts),
+      ]),
       ...clients,
     ];
     this.registerOutputs({});

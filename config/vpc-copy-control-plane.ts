@@ -3,7 +3,7 @@ import { z } from "zod";
 import { Cidr, DnsLabel, FilePath, ruled } from "./scalars.ts";
 import { ApiEndpoint, ControlPlane, Member } from "./vpc-control-plane.ts";
 import { Ingress } from "./vpc-ingresses.ts";
-import { AwsName, ClientCidrs, Port, Tags, YesNo, ZoneId } from "./vpc-scalars.ts";
+import { AwsName, ClientCidrs, Port, SecurityGroupId, Tags, YesNo, ZoneId } from "./vpc-scalars.ts";
 
 /** A machine with an API server and one member of each etcd cluster. It is the only instance of its Auto Scaling group. */
 const CopiedMember = Member.pick({ name: true, zone: true }).extend({
@@ -80,6 +80,12 @@ const Move = z.strictObject({
 });
 
 export const CopyControlPlane = ControlPlane.extend({
+  /** Security groups of the API's load balancers. They allow the new workers until the control plane has moved. */
+  balancerSecurityGroups: ruled(
+    z.array(SecurityGroupId),
+    "a list of security group ids",
+    "`make adopt` lists them",
+  ).default([]),
   /** etcd's certificates are valid for 127.0.0.1 but not for the machines' addresses. Default: whether the owner is kOps. */
   etcdViaLoopback: YesNo.optional(),
   move: Move.optional(),

@@ -26,5 +26,7 @@ export const LeaveBehind = z.strictObject({
     "ci/DaemonSet/cache",
   ),
   nodes: listOf(/^[a-z0-9.-]+$/, "a node's name", "ip-10-0-1-5.ec2.internal"),
+  /** Private hosted zones that the new VPC does not need. Only copy mode checks them, at stage `workers`. */
+  zones: listOf(/^[A-Z0-9]+$/, "a hosted zone's id", "Z0123456789ABCDEFGHIJ"),
 });
 export type LeaveBehindConfig = z.output<typeof LeaveBehind>;

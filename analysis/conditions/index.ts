@@ -71,11 +71,14 @@ import { balancersListed, dataMovable, workersGrouped, oldVpcMatches, ingressAdo
 import { namesOn, namesSwitchable } from "./vpc/names.ts";
 import { etcdVolumesListed, apiBalancerMatches, apiServed, kopsNamesFollow } from "./vpc/control-plane.ts";
 import { peeringUnused, peeringGone } from "./vpc/peering-removal.ts";
+import { podsReachable } from "./vpc/pod-traffic.ts";
 import { membersCopyable } from "./vpc/member-sources.ts";
+import { apiAllowsWorkers, zonesAssociated } from "./vpc/reach.ts";
 import type { Condition } from "./condition.ts";
 import type { Need, World } from "../world.ts";
 
 export const CONDITIONS = {
+  "api-allows-workers": apiAllowsWorkers,
   "api-balancer-matches": apiBalancerMatches,
   "api-clients": apiClients,
   "api-served": apiServed,
@@ -148,6 +151,7 @@ export const CONDITIONS = {
   "peering-active": peeringActive,
   "peering-gone": peeringGone,
   "peering-unused": peeringUnused,
+  "pods-reachable": podsReachable,
   "pinned-moved": pinnedMoved,
   "processes-active": processesActive,
   "records-point-to": recordsPointTo,
@@ -181,6 +185,7 @@ export const CONDITIONS = {
   "workers-grouped": workersGrouped,
   "workload-ready": workloadReady,
   "workloads-ready": workloadsReady,
+  "zones-associated": zonesAssociated,
 } as const;
 
 export type ConditionName = keyof typeof CONDITIONS;

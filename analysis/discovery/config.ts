@@ -1,5 +1,6 @@
 /** Turns a survey into the settings of a stack in copy mode. */
 import { shellWord } from "../support/shell.ts";
+import { apiAccessOf } from "./api-access.ts";
 import { draftControlPlane } from "./control-plane.ts";
 import { Commented, decide, decideIf, freshLabel, sortedSet } from "./draft.ts";
 import { draftEtcd } from "./etcd.ts";
@@ -37,6 +38,7 @@ export function draftConfig(survey: Survey, choices: Choices): Record<string, un
     ],
     account.balancers.some(({ internal }) => !internal),
   );
+  const access = apiAccessOf(account, machines, found.groups, range.text);
   const vpcNames = new Set(account.vpcs.flatMap((vpc) => vpc.name ?? []));
   const balancerNames = new Set(
     [...account.balancerNames, ...account.balancers.map((one) => one.name)].map((one) => one.toLowerCase()),
@@ -78,8 +80,16 @@ export function draftConfig(survey: Survey, choices: Choices): Record<string, un
         },
         connectionNotes(account),
       ),
-      controlPlane: draftControlPlane(survey, machines, name, balancerNames),
-      workers: { securityGroup: `workers-${name}` },
+      controlPlane: draftControlPlane(survey, machines, access, name, balancerNames),
+      workers: {
+        securityGroup: `workers-${name}`,
+        keepInUserData:
+          access.addresses.length === 0
+            ? undefined
+            : new Commented(access.addresses, [
+                "The workers reach the control plane at these addresses, so it must stay in the old VPC.",
+              ]),
+      },
       pools: draftPools(survey, found, servingOf(survey, fronts), Object.keys(subnets.zones), machines.owner),
       ingresses: draftIngresses(survey, machines, fronts, name, balancerNames),
       leaveBehind:

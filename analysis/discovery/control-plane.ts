@@ -1,6 +1,7 @@
 /** Describes how to reach the control plane, and how it could move. */
 import { allowedSources, EVERYONE } from "../vpc/copy/clients.ts";
 import { parseRange } from "../vpc/ranges.ts";
+import type { ApiAccess } from "./api-access.ts";
 import { Commented, DECIDE, decide, freshBalancerName, freshLabel, sortedSet } from "./draft.ts";
 import { controlPlaneListeners } from "./fronts.ts";
 import type { Machines } from "./machines.ts";
@@ -19,7 +20,13 @@ function apiPortOf({ programs, services }: ClusterSurvey, kops: boolean): number
 }
 
 /** @param taken  the names of load balancers; this adds the new one */
-export function draftControlPlane(survey: Survey, machines: Machines, name: string, taken: Set<string>) {
+export function draftControlPlane(
+  survey: Survey,
+  machines: Machines,
+  access: ApiAccess,
+  name: string,
+  taken: Set<string>,
+) {
   const { cluster, account } = survey;
   const { controlPlane, workers, owner } = machines;
   const apiPort = apiPortOf(cluster, owner === "kops");
@@ -30,15 +37,20 @@ export function draftControlPlane(survey: Survey, machines: Machines, name: stri
   const [securityGroup] = sortedSet(controlPlane[0]?.securityGroupIds ?? [])
     .filter((id) => controlPlane.every(({ securityGroupIds }) => securityGroupIds.includes(id)))
     .sort((a, b) => rank(a) - rank(b));
+  const balancerSecurityGroups = access.securityGroups.length === 0 ? undefined : access.securityGroups;
   if (securityGroup === undefined) {
     const question =
       "No security group of the control plane was found. Replace this with `securityGroup: ID`, or narrow it and allow the new VPC on the control plane yourself.";
-    return { cidrs: decide(account.vpc.cidrs, question), apiPort };
+    return { cidrs: decide(account.vpc.cidrs, question), balancerSecurityGroups, apiPort };
   }
-  const move = draftMove(survey, machines, apiPort, name, taken);
+  const move =
+    access.addresses.length > 0
+      ? "the workers' user data has its addresses"
+      : draftMove(survey, machines, apiPort, name, taken);
   const question = `${DECIDE} To move the control plane after the workers, remove "#> " from these lines.`;
   return {
     securityGroup,
+    balancerSecurityGroups,
     move:
       typeof move === "string"
         ? new Commented(undefined, [`The control plane stays in the old VPC, because ${move}.`])

@@ -1,9 +1,10 @@
 /** Finds the Service or API server behind each listener. */
+import type { InstanceFacts } from "../aws.ts";
 import type { BalancerSettings, ListenerSettings } from "../balancers.ts";
 import { podKey, type ServiceFacts } from "../inventory.ts";
 import { hasLabels } from "../vpc/select.ts";
 import type { Machines } from "./machines.ts";
-import type { AccountSurvey, ClusterSurvey, ListeningPod, Machine, Survey } from "./survey.ts";
+import type { AccountSurvey, ClusterSurvey, ListeningPod, Survey } from "./survey.ts";
 
 export interface Route {
   readonly listener: ListenerSettings;
@@ -18,9 +19,12 @@ export interface Front {
   readonly routes: readonly Route[];
 }
 
+type Targets = Pick<AccountSurvey, "loadBalancers" | "targetGroups">;
+type Roles = Readonly<Record<"controlPlane" | "workers", readonly InstanceFacts[]>>;
+
 /** The instance ids or addresses that a listener forwards to. */
 export function targetsOf(
-  account: AccountSurvey,
+  account: Targets,
   { name }: BalancerSettings,
   { target }: ListenerSettings,
 ): string[] {
@@ -32,19 +36,24 @@ export function targetsOf(
   return (holder?.targets ?? []).map(({ id }) => id);
 }
 
-const includesAny = (targets: readonly string[], machines: readonly Machine[]): boolean =>
+const includesAny = (targets: readonly string[], machines: readonly InstanceFacts[]): boolean =>
   machines.some(({ id, privateIp }) => targets.includes(id) || targets.includes(privateIp));
 
 /** The listeners that forward to the control plane and to no worker. */
-export const controlPlaneListeners = (
-  account: AccountSurvey,
-  machines: Machines,
-  balancer: BalancerSettings,
-) =>
+export const controlPlaneListeners = (account: Targets, machines: Roles, balancer: BalancerSettings) =>
   balancer.listeners.filter((listener) => {
     const targets = targetsOf(account, balancer, listener);
     return includesAny(targets, machines.controlPlane) && !includesAny(targets, machines.workers);
   });
+
+/** The control plane's load balancers, without their other listeners. */
+export const apiBalancers = (
+  account: Targets & Pick<AccountSurvey, "balancers">,
+  machines: Roles,
+): BalancerSettings[] =>
+  account.balancers
+    .map((one) => ({ ...one, listeners: controlPlaneListeners(account, machines, one) }))
+    .filter(({ listeners }) => listeners.length > 0);
 
 export const podsOf = ({ pods }: ClusterSurvey, { namespace, selector }: ServiceFacts): ListeningPod[] =>
   pods.filter((pod) => pod.namespace === namespace && hasLabels(pod, selector));

@@ -1,5 +1,5 @@
 /** What `make adopt` reads before there is a config to say where to look. */
-import type { AwsFacts, DnsAnswer, InstanceFacts, Tags, VpcFacts } from "../aws.ts";
+import type { AwsFacts, DnsAnswer, InstanceFacts, InterfaceFacts, Tags, VpcFacts } from "../aws.ts";
 import type { BalancerSettings } from "../balancers.ts";
 import type { EtcdVolumeFacts } from "../etcd/facts.ts";
 import type { NodeFacts, PodFacts, ServiceFacts } from "../inventory.ts";
@@ -67,6 +67,9 @@ export interface AccountSurvey extends Omit<AwsFacts, "peerings"> {
   readonly instances: readonly Machine[];
   /** The security groups in the launch template of each empty group. */
   readonly launchSecurityGroups: ReadonlyMap<string, readonly string[]>;
+  /** The VPC's addresses in the user data of each group. */
+  readonly userDataAddresses: ReadonlyMap<string, readonly string[]>;
+  readonly interfaces: readonly InterfaceFacts[];
   readonly balancers: readonly BalancerSettings[];
   /** The names that a new load balancer cannot have, in the whole region. */
   readonly balancerNames: readonly string[];

@@ -112,6 +112,7 @@ export const readClassicSettings = (
       internal,
       dualStack: false,
       elasticIps: [],
+      securityGroupIds: balancer.SecurityGroups,
       tags,
       service,
       listeners,

@@ -159,6 +159,7 @@ export const interfaceFacts = (one: NetworkInterface): InterfaceFacts => ({
   securityGroupIds: (one.Groups ?? []).flatMap(({ GroupId }) => GroupId ?? []),
   description: one.Description ?? "",
   instanceId: one.Attachment?.InstanceId ?? null,
+  privateIp: one.PrivateIpAddress,
 });
 
 export const volumeFacts = (volume: Volume): EbsVolumeFacts => ({

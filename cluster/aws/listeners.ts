@@ -82,6 +82,7 @@ async function readOne(shared: Shared, balancer: elb.LoadBalancer): Promise<Bala
       .flatMap(({ AllocationId, IpAddress }) =>
         AllocationId === undefined ? [] : (IpAddress ?? AllocationId),
       ),
+    securityGroupIds: balancer.SecurityGroups,
     tags,
     service: owningService(tags),
     listeners: listeners.sort((a, b) => a.port - b.port),

@@ -5,6 +5,7 @@ import { GetHostedZoneCommand, paginateListHostedZones } from "@aws-sdk/client-r
 import { vpcIdOf } from "../../analysis/discovery/machines.ts";
 import type { AccountSurvey, HostedZone, Machine } from "../../analysis/discovery/survey.ts";
 import { plainName } from "../../analysis/support/hosts.ts";
+import { oldVpcMatches } from "../../analysis/vpc/copy/user-data.ts";
 import { CLUSTER_TAG } from "../../analysis/vpc/select.ts";
 import { mapConcurrently } from "../concurrency.ts";
 import type { AwsAccess } from "./access.ts";
@@ -12,7 +13,7 @@ import { listBalancers, readLoadBalancers, readTargetGroups } from "./balancers.
 import { readEtcdVolumes } from "./etcd-volumes.ts";
 import { groupFacts, instanceFacts, tagsOf, vpcFacts } from "./facts.ts";
 import { balancerSettingsIn } from "./listeners.ts";
-import { ofVpcs, readRouteTables, readSecurityGroups, readSubnets } from "./network.ts";
+import { ofVpcs, readInterfaces, readRouteTables, readSecurityGroups, readSubnets } from "./network.ts";
 import { inSession, type AwsSession } from "./session.ts";
 import { readSources } from "./sources.ts";
 import { readZone } from "./zones.ts";
@@ -51,7 +52,8 @@ export async function surveyAccount(
       securityGroups,
       instances,
       zones,
-      ...(await readGroupsIn(session, new Set(subnets.map((one) => one.id)), signal)),
+      ...(await readGroupsIn(session, new Set(subnets.map((one) => one.id)), vpcs.vpc.cidrs, signal)),
+      interfaces: await readInterfaces(session, [id]),
       targetGroups: await readTargetGroups(session, [id]),
       loadBalancers: await readLoadBalancers(session, [id]),
       balancerNames: (
@@ -97,8 +99,9 @@ async function readAllVpcs(session: AwsSession, id: string): Promise<Pick<Accoun
 async function readGroupsIn(
   session: AwsSession,
   subnets: ReadonlySet<string>,
+  cidrs: readonly string[],
   signal: AbortSignal,
-): Promise<Pick<AccountSurvey, "groups" | "launchSecurityGroups">> {
+): Promise<Pick<AccountSurvey, "groups" | "launchSecurityGroups" | "userDataAddresses">> {
   const pages = await session.pages("autoscaling:DescribeAutoScalingGroups", (options) =>
     paginateDescribeAutoScalingGroups({ client: session.autoScaling, pageSize: 100 }, {}, options),
   );
@@ -107,9 +110,15 @@ async function readGroupsIn(
     .filter(({ subnetIds }) => subnetIds.some((id) => subnets.has(id)));
   const empty = groups.flatMap(({ name, instances }) => (instances.length === 0 ? name : []));
   const launchSecurityGroups = new Map<string, readonly string[]>();
-  for (const { name, templates } of (await readSources(session.access, empty, signal)).groups)
-    if (templates[0] !== undefined) launchSecurityGroups.set(name, templates[0].securityGroupIds);
-  return { groups, launchSecurityGroups };
+  const userDataAddresses = new Map<string, readonly string[]>();
+  const names = groups.map(({ name }) => name);
+  for (const { name, templates } of (await readSources(session.access, names, signal)).groups) {
+    if (templates[0] !== undefined && empty.includes(name))
+      launchSecurityGroups.set(name, templates[0].securityGroupIds);
+    const text = templates.map(({ userDataText }) => userDataText()).join("\n");
+    userDataAddresses.set(name, oldVpcMatches(text, { cidrs, ids: [], keep: [] }));
+  }
+  return { groups, launchSecurityGroups, userDataAddresses };
 }
 
 /** One call at a time, because Route 53 allows an account five a second. */

@@ -123,15 +123,19 @@ describe("GroupAdmission", () => {
       });
   });
 
-  it("adds TCP and UDP ranges only to the group that asks for them", async () => {
-    const [one, ...others] = admission.groups;
-    const groups = [{ ...one, portRanges: true }, ...others] as const;
+  it("limits each direction to the traffic that is asked for", async () => {
+    const accepts = ["tcp", "udp"].map((ipProtocol) => ({ ipProtocol, fromPort: 1, toPort: 65_535 }));
+    const groups = [
+      { name: "new", securityGroupId: "sg-new" },
+      { name: "old", securityGroupId: "sg-old", accepts },
+      { name: "api", securityGroupId: "sg-api", sends: [] },
+    ] as const;
     const { declared, made } = await declare(() => new GroupAdmission("admit", { ...admission, groups }));
     const rules = ofType(declared, "aws:vpc/securityGroupIngressRule:SecurityGroupIngressRule");
     const keys = ["securityGroupId", "referencedSecurityGroupId", "ipProtocol", "fromPort", "toPort"];
     expect(rules.map(({ inputs }) => keys.map((key) => inputs[key])).sort()).toEqual([
+      ["sg-api", "sg-new", "-1", undefined, undefined],
       ["sg-new", "sg-old", "-1", undefined, undefined],
-      ["sg-old", "sg-new", "-1", undefined, undefined],
       ["sg-old", "sg-new", "tcp", 1, 65_535],
       ["sg-old", "sg-new", "udp", 1, 65_535],
     ]);

@@ -23,7 +23,9 @@ import { fitCases } from "./vpc-fit-cases.ts";
 import { nameCases } from "./vpc-name-cases.ts";
 import { leftoverCases } from "./vpc-leftover-cases.ts";
 import { foreignTargetCases } from "./vpc-foreign-target-cases.ts";
+import { podTrafficCases } from "./vpc-pod-traffic-cases.ts";
 import { processCases } from "./vpc-process-cases.ts";
+import { reachCases } from "./vpc-reach-cases.ts";
 import { securityGroupCases } from "./vpc-security-group-cases.ts";
 import { serviceBalancerCases } from "./vpc-service-balancer-cases.ts";
 import { trafficCases } from "./vpc-traffic-cases.ts";
@@ -41,6 +43,7 @@ const cases: readonly Case[] = [
   ...awsCases,
   ...leftoverCases,
   ...processCases,
+  ...reachCases,
   ...foreignTargetCases,
   ...securityGroupCases,
   ...serviceBalancerCases,
@@ -50,6 +53,7 @@ const cases: readonly Case[] = [
   ...copyCases,
   ...dnsCases,
   ...fitCases,
+  ...podTrafficCases,
   ...nameCases,
   ...workerCases,
 ];
@@ -87,6 +91,7 @@ describe("each condition", () => {
 describe("the registry", () => {
   it("holds these conditions and no others: gates of stacks under way refer to them by name", () => {
     expect(Object.keys(CONDITIONS)).toEqual([
+      "api-allows-workers",
       "api-balancer-matches",
       "api-clients",
       "api-served",
@@ -159,6 +164,7 @@ describe("the registry", () => {
       "peering-active",
       "peering-gone",
       "peering-unused",
+      "pods-reachable",
       "pinned-moved",
       "processes-active",
       "records-point-to",
@@ -192,6 +198,7 @@ describe("the registry", () => {
       "workers-grouped",
       "workload-ready",
       "workloads-ready",
+      "zones-associated",
     ]);
   });
 

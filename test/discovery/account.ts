@@ -97,6 +97,8 @@ export class Account implements Survey {
     instances: [],
     groups: [],
     launchSecurityGroups: new Map(),
+    userDataAddresses: new Map(),
+    interfaces: [],
     securityGroups: [],
     targetGroups: [],
     loadBalancers: [],

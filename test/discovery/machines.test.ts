@@ -138,7 +138,12 @@ describe("the discovered control plane", () => {
 
   it("offers a move with both etcd volumes, which is valid once it is uncommented", () => {
     const account = withMembers(ZONES);
-    expect(account.config().controlPlane).toEqual({ securityGroup: MASTERS, apiPort: 443, cidrs: [] });
+    expect(account.config().controlPlane).toEqual({
+      securityGroup: MASTERS,
+      balancerSecurityGroups: [],
+      apiPort: 443,
+      cidrs: [],
+    });
     const { move } = account.config(account.text().replace(/^( *)#> /gm, "$1")).controlPlane;
     expect(move).toMatchObject({
       otherEtcd: [{ name: "events", port: 4002 }],

@@ -137,9 +137,13 @@ describe("AWS", () => {
     expect(denied(POLICIES.up, calls)).toEqual([
       "elasticloadbalancing:DeregisterInstancesFromLoadBalancer",
       "route53:ListHostedZones",
+      "route53:ListHostedZonesByVPC",
     ]);
     const reads = calls.filter((call) => READS.test(call));
-    expect(denied(POLICIES.preview, reads)).toEqual(["route53:ListHostedZones"]);
+    expect(denied(POLICIES.preview, reads)).toEqual([
+      "route53:ListHostedZones",
+      "route53:ListHostedZonesByVPC",
+    ]);
     // Copy mode manages no role, and only `make adopt` searches for zones.
     expect(denied(COPY.preview, reads).filter((call) => !call.startsWith("iam:"))).toEqual([]);
     expect(denied(COPY.up, calls).filter((call) => !/^iam:|HostedZone/u.test(call))).toEqual([]);

@@ -36,7 +36,7 @@ const USER_DATA_OLD_VPC = defineRule({
   code: "USER-DATA-OLD-VPC",
   severity: "refuse",
   rule: "user data is copied unchanged, so an address, CIDR or id of the old VPC in it also applies to the new nodes",
-  repair: "give the pool corrected user data, or list the value in workers.keepInUserData",
+  repair: "correct the user data, or list the value in workers.keepInUserData",
 });
 
 /** @param correction  how to change this user data */
@@ -48,10 +48,13 @@ export function oldVpcMentions(
 ): Finding[] {
   const matches = oldVpcMatches(text, old);
   if (matches.length === 0) return [];
+  const keep = `add ${JSON.stringify(matches)} to ${CONFIG_ROOT}.workers.keepInUserData`;
+  // nodeup refuses to boot if this hash differs from the state store's (kubernetes/kops, nodeup/command.go).
+  const repair = text.includes("NodeupConfigHash")
+    ? `if the values are also right for the new nodes, as the API's addresses are while the control plane stays, ${keep}. Otherwise change them in kOps' spec and run \`kops update cluster --yes\`. Do not use a userData file, because its NodeupConfigHash goes stale and nodes then cannot boot`
+    : `${correction}. If the values are also right for the new nodes, ${keep}; an old address works only while the VPCs are peered`;
   return [
-    USER_DATA_OLD_VPC(subject, `its user data mentions ${matches.join(", ")} of the old VPC`, {
-      repair: `${correction}. If the values are also right for the new nodes, add ${JSON.stringify(matches)} to ${CONFIG_ROOT}.workers.keepInUserData; an old address works only while the VPCs are peered`,
-    }),
+    USER_DATA_OLD_VPC(subject, `its user data mentions ${matches.join(", ")} of the old VPC`, { repair }),
   ];
 }
 

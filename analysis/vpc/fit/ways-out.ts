@@ -4,7 +4,13 @@ import { z } from "zod";
 const Names = z.array(z.string()).default([]);
 
 /** The config group `vpc.leaveBehind`. */
-export const LeftBehind = z.strictObject({ services: Names, balancers: Names, data: Names, nodes: Names });
+export const LeftBehind = z.strictObject({
+  services: Names,
+  balancers: Names,
+  data: Names,
+  nodes: Names,
+  zones: z.array(z.string()).optional(),
+});
 export type LeftBehind = z.output<typeof LeftBehind>;
 
 export const Mode = z.enum(["adopt", "copy"]);

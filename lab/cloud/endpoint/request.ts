@@ -128,6 +128,7 @@ function restRequest(raw: RawRequest): { operation: string; params: Params } {
     "GET hostedzone/*": "GetHostedZone",
     "GET change/*": "GetChange",
     "GET hostedzone": "ListHostedZones",
+    "GET hostedzonesbyvpc": "ListHostedZonesByVPC",
     "POST tags/*/*": "ChangeTagsForResource",
   };
   const shape = [

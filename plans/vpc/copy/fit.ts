@@ -2,6 +2,7 @@
 import type { Requirement } from "../../../analysis/conditions/index.ts";
 import { zonesOfPool } from "../../../analysis/vpc/copy/config-findings.ts";
 import { CONFIG_ROOT } from "../../../analysis/vpc/settings.ts";
+import { podsReachable } from "../fit.ts";
 import type { CopySettings } from "./settings.ts";
 import { serviceOf } from "./texts.ts";
 
@@ -22,6 +23,10 @@ export class Fit {
       with: { vpc, id, cidrs, routeTables, newCidrs: newVpc.cidrs, pods },
       says: `VPC ${vpc} has the configured CIDRs and route tables, and its routes allow a peering`,
     };
+  }
+
+  podTraffic(): Requirement {
+    return podsReachable(this.#settings.config, "copy");
   }
 
   groups(): readonly Requirement[] {
@@ -65,6 +70,33 @@ export class Fit {
     ];
   }
 
+  apiAccess(): Requirement {
+    const { config, oldGroups: groups } = this.#settings;
+    return {
+      condition: "api-allows-workers",
+      with: { groups, newCidrs: config.new.cidrs, listed: config.controlPlane.balancerSecurityGroups },
+      says: "the API's load balancers will allow the new workers",
+    };
+  }
+
+  /** @param neededAt  a later stage; until then a missing zone only warns */
+  privateZones(neededAt?: string): Requirement {
+    const { old, new: vpc, leaveBehind } = this.#settings.config;
+    return {
+      condition: "zones-associated",
+      with: {
+        oldId: old.id,
+        newVpc: vpc.name,
+        leftBehind: leaveBehind.zones,
+        ...(neededAt === undefined ? {} : { neededAt }),
+      },
+      says:
+        neededAt === undefined
+          ? `the private hosted zones of ${old.name} are associated with ${vpc.name}`
+          : `a warning names each private hosted zone that ${vpc.name} will need`,
+    };
+  }
+
   ingresses(): readonly Requirement[] {
     const { config, ingresses } = this.#settings;
     return ingresses.map((ingress) => {
@@ -106,6 +138,15 @@ export class Fit {
         ...(neededAt === undefined ? {} : { neededAt }),
       },
       says: `the names of ingress '${name}' can be switched${neededAt === undefined ? ", and no controller would switch them back" : ""}`,
+    }));
+  }
+
+  namesStay(): readonly Requirement[] {
+    const { config, ingresses } = this.#settings;
+    return ingresses.map(({ name, setting, dns: zones, oldBalancer }) => ({
+      condition: "names-switchable",
+      with: { setting, zones, oldBalancer, leaveBehind: config.leaveBehind, switched: true },
+      says: `no name of ingress '${name}' was forgotten, and no controller would switch one back`,
     }));
   }
 

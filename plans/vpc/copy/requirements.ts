@@ -24,9 +24,9 @@ export class CopyRequirements extends FleetRequirements<CopySettings> {
   }
 
   balancersServing(side: VpcSide): readonly Requirement[] {
-    return this.settings.ingresses.map(({ balancers }) => ({
+    return this.settings.ingresses.map(({ balancers, namespace, twin }) => ({
       condition: "balancer-serving",
-      with: { loadBalancer: balancers[side] },
+      with: { loadBalancer: balancers[side], ...(side === "new" && { service: { namespace, twin } }) },
       says: `load balancer ${balancers[side]} has a healthy target for each port`,
     }));
   }
@@ -81,7 +81,11 @@ export class CopyRequirements extends FleetRequirements<CopySettings> {
   /** @param oldWorkers  false once the old workers' rules are no longer needed */
   rulesKept({ oldWorkers = true } = {}): Requirement {
     const { old, new: vpc, workers, controlPlane } = this.settings.config;
-    const groups = [...(oldWorkers ? old.securityGroups : []), controlPlane.securityGroup ?? []].flat();
+    const groups = [
+      ...(oldWorkers ? old.securityGroups : []),
+      controlPlane.securityGroup ?? [],
+      controlPlane.balancerSecurityGroups,
+    ].flat();
     return {
       condition: "rules-kept",
       with: {

@@ -1,8 +1,9 @@
 /** Declares the resources of copy mode at a stage. The owner's resources appear only as ids. */
 import * as pulumi from "@pulumi/pulumi";
 import { zonesOfPool } from "../../../analysis/vpc/copy/config-findings.ts";
+import { pinnedNodePorts } from "../../../analysis/vpc/copy/node-ports.ts";
 import { Provider } from "../../../components/aws.ts";
-import { GroupAdmission, type AdmittedGroup } from "../../../components/group-admission.ts";
+import { GroupAdmission } from "../../../components/group-admission.ts";
 import { IngressBalancer } from "../../../components/ingress-balancer.ts";
 import { Network } from "../../../components/network.ts";
 import { Peering } from "../../../components/peering.ts";
@@ -10,6 +11,7 @@ import { WorkerSecurityGroup } from "../../../components/worker-security-group.t
 import type { CopyPoolConfig } from "../../../config/vpc-copy.ts";
 import type { Declaration } from "../../plan.ts";
 import { providerArgs } from "../provider.ts";
+import { oldGroupsAt } from "./admission.ts";
 import { declareControlPlane } from "./control-plane/resources.ts";
 import { copyMoveOf } from "./control-plane/settings.ts";
 import { declareCopy } from "./group.ts";
@@ -89,17 +91,7 @@ function allowOldVpc(
   { securityGroupId }: WorkerSecurityGroup,
   peering: readonly pulumi.Resource[],
 ): GroupAdmission {
-  const { securityGroup: controlPlane, apiPort: port } = config.controlPlane;
-  // Workers and control plane may share a group, and AWS rejects duplicate rules.
-  const oldWorkers = reached("retire") ? [] : config.old.securityGroups.filter((id) => id !== controlPlane);
-  const old: AdmittedGroup[] = oldWorkers.map((id) => ({ name: id, securityGroupId: id }));
-  if (controlPlane !== undefined && !reached("control-plane-retire"))
-    old.push({
-      name: "control-plane",
-      securityGroupId: controlPlane,
-      portRanges: config.old.owner === "kops",
-      clients: { port, cidrs: config.new.cidrs },
-    });
+  const old = oldGroupsAt(config, reached);
   return new GroupAdmission(
     "workers-admission",
     { clusterTag: config.clusterTag, groups: [{ name: "workers", securityGroupId }, ...old] },
@@ -115,6 +107,9 @@ function balancer(site: Site, ingress: IngressSettings, workers: WorkerSecurityG
       ...ingress,
       clusterTag: config.clusterTag,
       policy: reached("traffic-local") ? ingress.policy : "Cluster",
+      // During the move, a zone can lose all its targets while clients still use its address.
+      crossZone: reached("retire") ? ingress.crossZone : true,
+      nodePorts: pinnedNodePorts(site.declaration.world, ingress),
       policyAfter: [...site.declaration.after],
       vpcId: network.vpcId,
       vpcCidrs: config.new.cidrs,

@@ -9,6 +9,7 @@ import type { Network } from "../../../../components/network.ts";
 import type { Declaration } from "../../../plan.ts";
 import { memberStage } from "../../control-plane/member.ts";
 import { API, CONTROL_PLANE, memberName } from "../../control-plane/names.ts";
+import { membersToOldMembers, workersToMembers } from "../admission.ts";
 import { declareCopy } from "../group.ts";
 import type { Reached } from "../order.ts";
 import type { ApiSettings, CopyMove } from "./settings.ts";
@@ -59,13 +60,19 @@ function admission(
   { securityGroupId }: ControlPlaneSecurityGroup,
   site: Site,
 ): GroupAdmission {
-  const { clusterTag, controlPlane, old } = settings.config;
-  const others: AdmittedGroup[] = [{ name: "workers", securityGroupId: site.workersSecurityGroupId }];
+  const { clusterTag, controlPlane } = settings.config;
+  const others: AdmittedGroup[] = [
+    {
+      name: "workers",
+      securityGroupId: site.workersSecurityGroupId,
+      sends: workersToMembers(settings.config),
+    },
+  ];
   if (controlPlane.securityGroup !== undefined && !site.reached("control-plane-retire"))
     others.push({
       name: "old-members",
       securityGroupId: controlPlane.securityGroup,
-      portRanges: old.owner === "kops",
+      accepts: membersToOldMembers(settings.config),
     });
   return new GroupAdmission(
     `${CONTROL_PLANE}-admission`,

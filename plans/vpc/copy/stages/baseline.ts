@@ -6,7 +6,10 @@ export const baseline = stage({
     `Reads the workers, load balancers and DNS records of ${config.old.name}, and refuses what the plan cannot move. Nothing is imported.`,
   gate: ({ need, fit, controlPlaneFit }) => [
     fit.oldVpc(),
+    fit.podTraffic(),
     ...fit.groups(),
+    fit.apiAccess(),
+    fit.privateZones("workers"),
     ...fit.ingresses(),
     ...fit.names("dns"),
     ...fit.nothingForgotten(),

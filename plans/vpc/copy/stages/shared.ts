@@ -13,7 +13,7 @@ export const shared = stage({
   gate: ({ need }) => [need.peeringActive(), ...need.controlPlaneGroup(), need.ownerPaused()],
   check: ({ need }) => [need.rulesKept(), ...need.twinPolicies("Cluster")],
   sideEffects: [
-    "the security groups of the old workers and of the control plane allow the new workers on every port",
+    "the security groups of the old workers, the control plane and the API's load balancer allow the new workers; with kOps, etcd's ports stay closed",
   ],
   back: {
     does: "the new load balancers, Services and security group are deleted, with their rules in the owner's security groups",

@@ -9,6 +9,7 @@ export const workers = stage({
     need.peeringActive(),
     need.rulesKept(),
     ...fit.groups(),
+    fit.privateZones(),
     ...need.twinPolicies("Cluster"),
   ],
   after: (run) => {
