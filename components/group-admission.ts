@@ -12,9 +12,9 @@ export interface Traffic {
 
 const ALL: readonly Traffic[] = [{ ipProtocol: "-1" }];
 
-function suffixOf({ ipProtocol, fromPort, toPort }: Traffic): string {
+function suffixOf({ ipProtocol, fromPort = -1, toPort = -1 }: Traffic): string {
   if (ipProtocol === "-1") return "";
-  return ["", ipProtocol, fromPort ?? [], toPort ?? []].flat().join("-");
+  return fromPort === -1 ? `-${ipProtocol}` : `-${ipProtocol}-${fromPort}-${toPort}`;
 }
 
 export interface AdmittedGroup {

@@ -18,7 +18,7 @@ const KOPS_NODES = [
   tcp(4003, 4003),
   tcp(4005, 65_535),
   ALL_UDP,
-  { ipProtocol: "4" },
+  { ipProtocol: "4", fromPort: -1, toPort: -1 },
 ];
 
 /** `kops update --prune` revokes a rule for all protocols, but leaves these ranges (awstasks/securitygroup.go, PortRemovalRule). */
