@@ -139,6 +139,13 @@ export interface PodFacts {
   readonly hostPaths?: readonly string[];
   /** Undefined unless it runs a controller that writes DNS records. */
   readonly dnsController?: DnsControllerFacts;
+  /** Undefined unless it runs the AWS VPC CNI. */
+  readonly vpcCni?: {
+    readonly externalSnat: boolean;
+    readonly excludedCidrs: readonly string[];
+    /** One of these settings may come from a ConfigMap or a Secret. */
+    readonly incomplete: boolean;
+  };
 }
 
 export interface DnsControllerFacts {
@@ -206,6 +213,8 @@ export interface ServiceFacts {
   readonly sourceRanges?: readonly string[];
   /** The names that it requests from kOps's dns-controller. Absent if there are none. */
   readonly dnsControllerNames?: readonly string[];
+  /** Copy mode created it with given NodePorts. */
+  readonly pinnedNodePorts?: boolean;
   /** The GitOps or package tool that applies it, such as `Argo CD application shop`. */
   readonly managedBy?: string;
   readonly ports: readonly {

@@ -34,6 +34,7 @@ import { podAffinityFacts, selectorFacts } from "./pod-affinity.ts";
 import { allocatableFacts, nodeDevices, placementFacts } from "./scheduling.ts";
 import { serviceFacts } from "./services.ts";
 import { attachmentFacts, claimFacts, hostPathsOf, volumeFacts, volumeLimitFacts } from "./storage.ts";
+import { vpcCniOf } from "./vpc-cni.ts";
 import { webhookFacts, type WebhookConfiguration } from "./webhooks.ts";
 
 /**
@@ -220,6 +221,7 @@ export function podFacts(pod: V1Pod): PodFacts {
     ...podAffinityFacts(pod),
     ...hostPathsOf(pod),
     ...dnsControllerOf(pod),
+    ...vpcCniOf(pod),
   };
 }
 

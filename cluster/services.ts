@@ -2,6 +2,7 @@
 import type { V1Service } from "@kubernetes/client-node";
 import type { ServiceFacts } from "../analysis/inventory.ts";
 import { plainName } from "../analysis/support/hosts.ts";
+import { PINNED_NODE_PORTS } from "../analysis/vpc/copy/names.ts";
 import { dnsControllerNamesOf } from "./dns-controllers.ts";
 import { managerOf } from "./managers.ts";
 
@@ -64,6 +65,7 @@ export function serviceFacts(service: V1Service): ServiceFacts {
     ...targetNodesOf(service),
     ...(hosts.length === 0 ? {} : { balancerHosts: hosts.map(plainName) }),
     ...sourceRangesOf(service),
+    ...(service.metadata?.annotations?.[PINNED_NODE_PORTS] === "true" && { pinnedNodePorts: true }),
     ...dnsControllerNamesOf(service),
     ...managerOf(service.metadata),
     ports: (spec?.ports ?? []).map(({ port, nodePort, targetPort = port, protocol = "TCP" }) => ({

@@ -1,7 +1,7 @@
 import * as kubernetes from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { newClients } from "../analysis/vpc/copy/clients.ts";
-import { targetGroupName } from "../analysis/vpc/copy/names.ts";
+import { PINNED_NODE_PORTS, targetGroupName } from "../analysis/vpc/copy/names.ts";
 import * as aws from "./aws.ts";
 import { childOf } from "./child-options.ts";
 import {
@@ -38,6 +38,8 @@ export interface IngressBalancerArgs extends Pick<
     readonly tls?: BalancerTls | undefined;
     readonly proxyProtocol: boolean;
   }[];
+  /** NodePorts by listener. The API server chooses the others. */
+  readonly nodePorts?: ReadonlyMap<number, number>;
   /** The clients' CIDRs; see `newClients`. */
   readonly admits: readonly string[];
   /** The CIDRs of the load balancer's VPC, and of the old VPC. */
@@ -134,18 +136,23 @@ const declareTwin = (name: string, args: IngressBalancerArgs, options: pulumi.Cu
           "pulumi.com/skipAwait": "true",
           // The default name is random, so a create that is repeated after a crash would leave a conflicting manager.
           "pulumi.com/patchFieldManager": "cluster-migration-ingress",
+          ...((args.nodePorts?.size ?? 0) > 0 && { [PINNED_NODE_PORTS]: "true" }),
         },
       },
       spec: {
         type: "NodePort",
         selector: { ...args.selector },
         externalTrafficPolicy: args.policy,
-        ports: args.ports.map(({ listener, targetPort }) => ({
-          name: `tcp-${listener}`,
-          protocol: "TCP",
-          port: listener,
-          targetPort,
-        })),
+        ports: args.ports.map(({ listener, targetPort }) => {
+          const nodePort = args.nodePorts?.get(listener);
+          return {
+            name: `tcp-${listener}`,
+            protocol: "TCP",
+            port: listener,
+            targetPort,
+            ...(nodePort !== undefined && { nodePort }),
+          };
+        }),
       },
     },
     options,

@@ -3,7 +3,7 @@ import { hostOf } from "../support/hosts.ts";
 import { EVERYONE, oldClients } from "../vpc/copy/clients.ts";
 import { equivalentPolicy } from "../vpc/copy/ingress-ports.ts";
 import { parseRange } from "../vpc/ranges.ts";
-import { decide, decideIf, freshBalancerName, freshLabel, sortedSet, type Commented } from "./draft.ts";
+import { decide, decideIf, freshBalancerName, freshLabel, sortedSet, Commented } from "./draft.ts";
 import { controlPlaneListeners, isCreatedFor, podsOf, targetsOf, type Front, type Route } from "./fronts.ts";
 import type { Machines } from "./machines.ts";
 import { foreignNames, hostedNames } from "./names.ts";
@@ -13,6 +13,10 @@ import type { Survey } from "./survey.ts";
 /** The defaults of a Network Load Balancer (NLB guide, "Connection idle timeout" and "Target group attributes"). */
 const IDLE_SECONDS = 350;
 const DELAY_SECONDS = 300;
+
+const CROSS_ZONE = new Commented(true, [
+  "The old load balancer has this off. It is on so that a zone without an ingress pod or worker still answers. AWS charges for traffic between zones. `false` takes effect at stage `retire`.",
+]);
 
 export const servingOf = ({ cluster, account }: Survey, fronts: readonly Front[]): Serving => ({
   nodes: new Set(
@@ -68,7 +72,7 @@ export function draftIngresses(
       admits: admitsOf(front, survey.account.vpc.cidrs),
       ports: routes.map((route) => portOf(route, balancer.kind === "classic")),
       preserveClientIp: listeners.some(({ target }) => target?.preserveClientIp === true) ? undefined : false,
-      crossZone: listeners.some(({ crossZone }) => crossZone),
+      crossZone: listeners.every(({ crossZone }) => crossZone) || CROSS_ZONE,
       idleTimeoutSeconds: idle > IDLE_SECONDS ? idle : undefined,
       deregistrationDelaySeconds: delay === 0 || delay === DELAY_SECONDS ? undefined : delay,
       dns: namesOf(survey, machines, front, fronts.length === 1),

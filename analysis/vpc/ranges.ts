@@ -34,3 +34,9 @@ export function sameRange(one: string, other: string): boolean {
 
 export const contains = (outer: Range, inner: Range): boolean =>
   outer.first <= inner.first && inner.last <= outer.last;
+
+/** False if either text is not a CIDR. */
+export function within(inner: string, outer: string): boolean {
+  const [a, b] = [parseRange(inner), parseRange(outer)];
+  return a !== null && b !== null && contains(b, a);
+}

@@ -11,7 +11,7 @@ export const AwsAccess = z.strictObject({
   vpcs: z.array(z.string()),
   /** Auto Scaling groups that belong to the cluster whatever their tags, and so do their instances. */
   groups: z.array(z.string()).optional(),
-  /** Also reads Classic Load Balancers, which takes separate calls. */
+  /** Also reads what only copy mode needs: Classic Load Balancers, IP targets and the VPCs' DNS attributes. */
   classic: z.boolean().optional(),
   /** Hosted zones whose records are read. */
   zoneIds: z.array(z.string()),

@@ -1,5 +1,6 @@
 /** Reads the configured VPCs, found by their `Name` tag, and their network resources. */
 import {
+  DescribeVpcAttributeCommand,
   paginateDescribeNetworkInterfaces,
   paginateDescribeRouteTables,
   paginateDescribeSecurityGroups,
@@ -112,4 +113,19 @@ export async function readPeerings(session: AwsSession, vpcIds: readonly string[
     .flatMap(({ VpcPeeringConnections = [] }) => VpcPeeringConnections.map(peeringFacts));
   const byId = new Map(found.map((peering) => [peering.id, peering]));
   return [...byId.values()].filter(({ status }) => status !== "deleted");
+}
+
+export async function withDnsAttributes(session: AwsSession, vpc: VpcFacts): Promise<VpcFacts> {
+  const read = (Attribute: "enableDnsSupport" | "enableDnsHostnames") =>
+    session.call("ec2:DescribeVpcAttribute", (options) =>
+      session.ec2.send(new DescribeVpcAttributeCommand({ VpcId: vpc.id, Attribute }), options),
+    );
+  const [{ EnableDnsSupport }, { EnableDnsHostnames }] = await Promise.all([
+    read("enableDnsSupport"),
+    read("enableDnsHostnames"),
+  ]);
+  return {
+    ...vpc,
+    dns: { support: EnableDnsSupport?.Value === true, hostnames: EnableDnsHostnames?.Value === true },
+  };
 }

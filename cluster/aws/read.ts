@@ -10,6 +10,7 @@ import {
   readSecurityGroups,
   readSubnets,
   readVpcs,
+  withDnsAttributes,
 } from "./network.ts";
 import { inSession, type AwsSession } from "./session.ts";
 import { readGroups, readInstances, readVolumes } from "./workers.ts";
@@ -21,7 +22,11 @@ export async function readAws(
   names: readonly string[],
   signal: AbortSignal,
 ): Promise<AwsFacts> {
-  return await inSession(access, signal, (session) => readFacts(session, names));
+  return await inSession(access, signal, async (session) => {
+    const facts = await readFacts(session, names);
+    if (access.classic !== true) return facts;
+    return { ...facts, vpcs: await Promise.all(facts.vpcs.map((vpc) => withDnsAttributes(session, vpc))) };
+  });
 }
 
 export async function readNetworkInterfaces(

@@ -33,8 +33,23 @@ export function clusterFits(settings: Settings): Requirement[] {
       with: { vpc: old.name, cidrs: old.cidrs, newCidrs: config.new.cidrs, pods },
       says: `VPC ${old.name} has the configured CIDRs, and its routes allow a peering with ${config.new.name}`,
     },
+    ...(config.podsAreVpcAddresses ? [podsReachable(config, "adopt")] : []),
   ];
 }
+
+type PodNetwork = Record<"old" | "new", { readonly cidrs: readonly string[] }> & {
+  readonly podsAreVpcAddresses: boolean;
+};
+
+export const podsReachable = (config: PodNetwork, mode: "adopt" | "copy"): Requirement => ({
+  condition: "pods-reachable",
+  with: {
+    cidrs: [...config.old.cidrs, ...config.new.cidrs],
+    podsAreVpcAddresses: config.podsAreVpcAddresses,
+    mode,
+  },
+  says: "the AWS VPC CNI applies no SNAT between the VPCs; with another CNI, pod traffic across the peering is not checked",
+});
 
 export const noPortCloses = (settings: Settings): Requirement => ({
   condition: "ingress-adoptable",

@@ -14,6 +14,7 @@ import {
   table,
   target,
   targetGroup,
+  vpc,
   worker,
 } from "../analysis/vpc/aws.ts";
 import { world, type Case } from "./case.ts";
@@ -130,6 +131,15 @@ const data = (leaveBehind = {}): ConditionCall => ({
 const database = (node: string): Given => ({ pods: [movable("db", node, { hostPaths: ["/data"] })] });
 
 export const fitCases: readonly Case[] = [
+  given(
+    "no DNS hostnames",
+    matches(),
+    { aws: { vpcs: [{ ...vpc("old"), dns: { support: true, hostnames: false } }] } },
+    "refuse OLD-VPC-DNS",
+  ),
+  given("DNS is on", matches(), {
+    aws: { vpcs: [{ ...vpc("old"), dns: { support: true, hostnames: true } }] },
+  }),
   given("the ingress", listed(), { aws: serving("ingress", ["i-1"]) }),
   given("the API's", listed(), { aws: serving("api", ["i-api"]) }),
   given("another Service, reported once", listed(), mqtt, "refuse SERVICE-UNLISTED", "ingress/mqtt"),

@@ -134,6 +134,7 @@ const PROTOCOL = "refuse INGRESS-PROTOCOL";
 
 export const ingressCases: readonly Case[] = [
   matches("a NodePort behind an NLB", {}),
+  matches("an NLB without cross-zone balancing", { listeners: [listener({ crossZone: false })] }),
   matches("IP targets", {
     listeners: [listener({}, { type: "ip", port: 80, preserveClientIp: false })],
     config: { preserveClientIp: false },

@@ -32,6 +32,10 @@ describe("discovered ingresses", () => {
     expect(ingress?.ports[0]?.tls).toEqual({ certificates, policy, reencrypt: false });
   });
 
+  it("turns cross-zone balancing on although the old load balancer has it off", () => {
+    expect(withIngress().config().ingresses).toMatchObject([{ crossZone: true }]);
+  });
+
   it("avoids the name of a load balancer in another VPC", () => {
     const account = withIngress();
     account.account.balancerNames.push("K8s-example-nginx");

@@ -14,6 +14,7 @@ import {
 } from "../../vpc/copy/ingress-ports.ts";
 import { settingFindings } from "../../vpc/copy/ingress-settings.ts";
 import { IngressParams, listedListeners, serviceKey, type OldIngress } from "../../vpc/copy/ingress.ts";
+import { nodePortFindings } from "../../vpc/copy/node-ports.ts";
 import { condition } from "../condition.ts";
 import { onService, servicePods } from "../services.ts";
 import { shortList } from "./selection.ts";
@@ -110,6 +111,7 @@ export const ingressMatches = condition(
           old,
           aws.vpcs.some(({ id }) => id !== balancer.vpcId),
         ),
+        ...(loadBalancer === undefined ? [] : nodePortFindings(inventory, aws, { ...config, loadBalancer })),
         ...podFindings(old),
         // The right policy depends on how the listeners reach the pods.
         ...(misrouted ? [] : policyFindings(old)),
@@ -184,8 +186,15 @@ function policyFindings(old: OldIngress): Finding[] {
 
 /** The load balancer is active, and each of its target groups has a healthy target. */
 export const balancerServing = condition(
-  z.strictObject({ loadBalancer: z.string() }),
-  ({ aws }, { loadBalancer }) => {
+  z.strictObject({
+    loadBalancer: z.string(),
+    /** The Service behind a new load balancer. */
+    service: z.strictObject({ namespace: z.string(), twin: z.string() }).optional(),
+  }),
+  ({ inventory, aws }, { loadBalancer, service }) => {
+    const mismatches =
+      service === undefined ? [] : nodePortFindings(inventory, aws, { ...service, loadBalancer });
+    if (mismatches.length > 0) return mismatches;
     const subject = `load balancer ${loadBalancer}`;
     const found = aws.loadBalancers.find(({ name }) => name === loadBalancer);
     if (found === undefined) return [BALANCER_NOT_SERVING(subject, "does not exist")];

@@ -173,16 +173,17 @@ export const namesSwitchable = condition(
     leaveBehind: LeftBehind.optional(),
     /** Names the later stage that switches the names. A controller may run until then, so it is only a warning. */
     neededAt: z.string().optional(),
+    /** The names are switched, so the owner may have deleted the old load balancer. */
+    switched: z.boolean().optional(),
   }),
-  (world, { setting, zones, oldBalancer, leaveBehind, neededAt }) => {
+  (world, { setting, zones, oldBalancer, leaveBehind, neededAt, switched = false }) => {
     const old = world.aws.loadBalancers.find(({ name }) => name === oldBalancer);
-    if (old === undefined) return [balancerAbsent(oldBalancer)];
+    if (old === undefined) return switched ? controllerFindings(world, zones) : [balancerAbsent(oldBalancer)];
     // One load balancer may serve both the ingress and the API, whose name must not be switched.
     const shared = leaveBehind?.balancers.some((one) => one.startsWith(`${oldBalancer}:`)) === true;
     const mayStay = { severity: "warn", repair: "list it unless it is for a listener left behind" } as const;
     return [
-      ...shapeFindings(world, zones, old),
-      ...ttlFindings(world, zones, setting),
+      ...(switched ? [] : [...shapeFindings(world, zones, old), ...ttlFindings(world, zones, setting)]),
       ...unlistedFindings(world, zones, old, setting).map((one) => (shared ? { ...one, ...mayStay } : one)),
       ...controllerFindings(world, zones).map((one): Finding =>
         neededAt === undefined

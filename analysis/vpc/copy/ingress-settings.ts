@@ -94,8 +94,6 @@ function balancerDifferences(old: OldIngress): Difference[] {
   }
   if (!crossZone && listeners.some((one) => one.crossZone))
     add("crossZone", true, "warn", "a zone with few targets could be overloaded");
-  if (config.crossZone === undefined && preserves && listeners.some((one) => !one.crossZone))
-    add("crossZone", false, "warn", "two connections of one client could collide on a target and be reset");
   return differences;
 }
 

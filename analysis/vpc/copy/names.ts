@@ -12,3 +12,6 @@ export const twinName = (service: string, suffix: string): string => suffixed(se
 
 export const targetGroupName = (loadBalancer: string, listener: number): string =>
   `${loadBalancer}-${listener}`;
+
+/** This annotation marks a twin that was created with given NodePorts. */
+export const PINNED_NODE_PORTS = "cluster-migration/pinned-node-ports";

@@ -1,11 +1,12 @@
 /** Finds what prevents a group from being copied, and how its copy would differ. */
 import type { AwsFacts, SecurityGroupFacts } from "../../aws.ts";
 import { defineRule, type Finding } from "../../finding.ts";
+import { isObject } from "../../support/json.ts";
 import { blueprintOf, COPY_OF_TAG } from "./blueprint.ts";
 import { HOLD_TAG } from "./hold.ts";
 import { copyName } from "./names.ts";
 import { portable } from "./portable.ts";
-import { sourceNamed, type SourceFacts, type SourceGroup } from "./source.ts";
+import { objectsIn, sourceNamed, type SourceFacts, type SourceGroup } from "./source.ts";
 
 export const SOURCE_ABSENT = defineRule({
   code: "SOURCE-ABSENT",
@@ -54,6 +55,7 @@ export function copyFindings(sources: SourceFacts, group: SourceGroup, suffix: s
     findings.push(
       SOURCE_UNCOPYABLE(subject, `it or its template sets ${essential.join(", ")}, which cannot be copied`),
     );
+  findings.push(...capacityFindings(subject, group));
   const tags = blueprintOf(sources, { from: group.name, suffix, clusterTag: "", tags: {} })?.tags.length ?? 0;
   if (tags > MAX_TAGS)
     findings.push(
@@ -74,6 +76,24 @@ export function copyFindings(sources: SourceFacts, group: SourceGroup, suffix: s
       }),
     );
   return findings;
+}
+
+/** The plan compares a group's size with its number of nodes. Source: Auto Scaling API, CreateAutoScalingGroup. */
+function capacityFindings(subject: string, { settings }: SourceGroup): Finding[] {
+  const { DesiredCapacityType: unit, MixedInstancesPolicy: policy } = settings;
+  const launch = isObject(policy) ? policy["LaunchTemplate"] : undefined;
+  const overrides = isObject(launch) ? objectsIn(launch["Overrides"]) : [];
+  return [
+    ...(typeof unit === "string" && unit !== "units" ? [`DesiredCapacityType ${unit}`] : []),
+    ...(overrides.some(({ WeightedCapacity }) => Number(WeightedCapacity ?? 1) !== 1)
+      ? ["WeightedCapacity"]
+      : []),
+  ].map((setting) =>
+    SOURCE_UNCOPYABLE(subject, `sets ${setting}, so its size is not a number of instances`, {
+      repair:
+        "remove the setting with the tool that manages the group. In the same change, convert its sizes to numbers of instances; do so in the config too",
+    }),
+  );
 }
 
 function templateFinding(

@@ -4,13 +4,21 @@ import type { AwsFacts, RouteTableFacts, VpcFacts } from "../../aws.ts";
 import { tablesInUse } from "../../conditions/vpc/network.ts";
 import { shortList } from "../../conditions/vpc/selection.ts";
 import { defineRule, type Finding } from "../../finding.ts";
-import { contains, parseRange, sameRange } from "../ranges.ts";
+import { sameRange, within } from "../ranges.ts";
 
 const OLD_VPC_DIFFERS = defineRule({
   code: "OLD-VPC-DIFFERS",
   severity: "refuse",
   rule: "vpc.old must describe the old VPC as it is, because the peering, its routes and the security group rules are created from it",
   repair: "correct the setting",
+});
+
+const OLD_VPC_DNS = defineRule({
+  code: "OLD-VPC-DNS",
+  severity: "refuse",
+  rule: "DNS resolution across a peering needs DNS support and DNS hostnames in both VPCs (VPC peering guide)",
+  repair:
+    "turn both on with the tool that manages the VPC (Terraform: enable_dns_support, enable_dns_hostnames)",
 });
 
 const ROUTE_COLLIDES = defineRule({
@@ -75,12 +83,19 @@ export function oldVpcFindings(aws: AwsFacts, vpc: VpcFacts, config: OldVpc): Fi
     );
   for (const table of (listed ?? []).filter((one) => !tables.some((found) => found.id === one)))
     findings.push(differs("routeTables", `lists ${table}, which is not in VPC ${config.vpc}`, inUse));
-  return [...findings, ...routeFindings(aws, tables, config)];
+  return [...findings, ...dnsFindings(vpc), ...routeFindings(aws, tables, config)];
 }
 
-function within(inner: string, outer: string): boolean {
-  const [a, b] = [parseRange(inner), parseRange(outer)];
-  return a !== null && b !== null && contains(b, a);
+function dnsFindings({ id, dns }: VpcFacts): Finding[] {
+  // Hostnames can be turned on only after support, and each call changes one attribute.
+  const off = (["support", "hostnames"] as const).filter((key) => dns?.[key] === false);
+  if (off.length === 0) return [];
+  const commands = off.map((key) => `aws ec2 modify-vpc-attribute --vpc-id ${id} --enable-dns-${key}`);
+  return [
+    OLD_VPC_DNS(`VPC ${id}`, `has DNS ${off.join(" and ")} turned off`, {
+      repair: `${OLD_VPC_DNS.repair}, or run: ${commands.join(" && ")}`,
+    }),
+  ];
 }
 
 function routeFindings(

@@ -59,6 +59,23 @@ describe("groups-copyable", () => {
     },
   });
 
+  const weighted = (...weights: string[]): Sample => ({
+    group: {
+      DesiredCapacityType: "units",
+      LaunchTemplate: undefined,
+      MixedInstancesPolicy: {
+        LaunchTemplate: {
+          LaunchTemplateSpecification: { LaunchTemplateId: "lt-1" },
+          Overrides: weights.map((WeightedCapacity) => ({ WeightedCapacity })),
+        },
+      },
+    },
+  });
+
+  it("accepts weights that are all 1", async () => {
+    expect(await judge(weighted("1", "1"))).toEqual([]);
+  });
+
   it("accepts an ordinary group, also once its copy exists", async () => {
     const data = {
       SecurityGroupIds: [],
@@ -80,6 +97,8 @@ describe("groups-copyable", () => {
     [/refuse .* version that does not exist/, failing("InvalidLaunchTemplateId.NotFound")],
     [/refuse .*NetworkInterfaceId/, { data: { NetworkInterfaces: [{ NetworkInterfaceId: "eni-1" }] } }],
     [/refuse SOURCE-UNREACHABLE .*sg-other/, { data: { SecurityGroupIds: ["sg-other"] } }],
+    [/refuse .*DesiredCapacityType vcpu/, { group: { DesiredCapacityType: "vcpu" } }],
+    [/refuse .*WeightedCapacity/, weighted("1", "2")],
     [/refuse COPY-NAME-TAKEN/, named({})],
     [/^refuse USER-DATA-OLD-VPC(?!.*hunter2).* 10.0.1.5/, { data: { UserData: base64("hunter2@10.0.1.5") } }],
     [

@@ -13,7 +13,7 @@ export const drain = stage({
     need.noWarmPools("old"),
     need.canTerminate("old"),
     ...fit.nothingForgotten(),
-    ...fit.names(),
+    ...fit.namesStay(),
     ...need.ingressesIn("migration"),
     ...need.serving("new"),
     ...need.balancersIdle("old"),

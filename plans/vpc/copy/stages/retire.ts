@@ -19,6 +19,14 @@ export const retire = stage({
     run.markNewWorkers({ tainted: false, excluded: false });
   },
   check: ({ need }) => [need.groupsReleased(), need.groupsEmpty("old"), ...need.serving("new")],
-  sideEffects: ["the new Auto Scaling groups may shrink to their configured minimum"],
+  sideEffects: ({ config }) => [
+    "the new Auto Scaling groups may shrink to their configured minimum",
+    ...config.ingresses
+      .filter(({ crossZone }) => crossZone === false)
+      .map(
+        ({ loadBalancer }) =>
+          `load balancer ${loadBalancer} stops forwarding across zones, so first make sure that each zone has a healthy target`,
+      ),
+  ],
   back: { impossible: "the old workers are gone, so continue with 'retired'" },
 });

@@ -8,7 +8,7 @@ export const taint = stage({
   gate: ({ need, fit }) => [
     need.rulesKept(),
     need.nodesReady("migration"),
-    ...fit.names(),
+    ...fit.namesStay(),
     ...need.serving("new"),
     ...need.balancersIdle("old"),
   ],
