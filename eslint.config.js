@@ -50,5 +50,10 @@ export default tseslint.config(
       ],
     },
   },
+  {
+    // Kubernetes' model classes are plain JSON, and a literal gets better type checks than a cast.
+    files: ["test/**"],
+    rules: { "@typescript-eslint/no-unsafe-class-instance-assignment": "off" },
+  },
   prettier,
 );

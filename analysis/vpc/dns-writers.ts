@@ -113,7 +113,7 @@ function describe(
       text,
       stop: "keep dns-controller running, because it also writes the API's names. Turn off its watchIngress setting, and remove the name from the Service's dns.alpha.kubernetes.io annotation. It deletes a record that it sees removed, so scale it to zero during that edit",
     };
-  if (owner?.replicas == null) return { text, stop: `stop ${text}` };
+  if (typeof owner?.replicas !== "number") return { text, stop: `stop ${text}` };
   const tool = workloads.find((one) => one.kind === owner.kind && podKey(one) === podKey(owner))?.managedBy;
   const scale = `run: kubectl -n ${owner.namespace} scale ${owner.kind.toLowerCase()} ${owner.name} --replicas=0`;
   return {

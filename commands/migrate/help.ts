@@ -24,7 +24,7 @@ FILE is a file, a folder (without its subfolders), or - for standard input. The 
   kubectl version -o json
   etcdctl member list -w json, endpoint status --cluster -w json, endpoint health --cluster -w json
   an etcd snapshot, and the evidence of the command that took it (out/evidence/STAGE/snapshot-….json)
-  aws ec2, autoscaling, elbv2 describe-… and aws route53 list-… --output json
+  aws ec2, autoscaling, elb, elbv2 describe-… and aws route53 list-… --output json
   aws elbv2 describe-target-health (put the target group's name in the file name)
   aws route53 list-resource-record-sets (put the zone's id in the file name)
   pulumi preview --json; pulumi stack export

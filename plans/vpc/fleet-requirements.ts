@@ -64,7 +64,7 @@ export class FleetRequirements<Settings extends FleetSettings> {
     return {
       condition: "group-nodes-ready",
       with: { groups, ...(mayBeEmpty ? { atLeast: 0 } : {}) },
-      says: `every instance of the ${groups.length} Auto Scaling groups in ${this.select.where(fleet)} is a Ready node`,
+      says: `every instance of the ${groups.length === 1 ? "Auto Scaling group" : `${groups.length} Auto Scaling groups`} in ${this.select.where(fleet)} is a Ready node`,
     };
   }
 

@@ -28,7 +28,7 @@ const held: ConditionCall = { condition: "groups-held", with: { owner: "kops", g
 const givenUp: ConditionCall = { condition: "groups-given-up", with: { owner: "kops", groups } };
 const released: ConditionCall = { condition: "groups-released", with: { groups } };
 
-const kept: ConditionCall = {
+const kept: Extract<ConditionCall, { condition: "rules-kept" }> = {
   condition: "rules-kept",
   with: {
     owner: "terraform",
@@ -39,11 +39,17 @@ const kept: ConditionCall = {
     newCidrs: ["10.1.0.0/16"],
   },
 };
+const keptUpTo = (toPort: number): ConditionCall => ({
+  ...kept,
+  with: { ...kept.with, limited: { "sg-nodes": [{ ipProtocol: "tcp", fromPort: 1, toPort }] } },
+});
 const REMOVED = "hold OWNER-REMOVED";
-const connected = (direction: "ingress" | "egress", target: string, active = true): World =>
+const connected = (direction: "ingress" | "egress", target: string, active = true, protocol = "-1"): World =>
   inAws({
     securityGroups: [
-      securityGroup("nodes", "old", [{ groupId: "sg-workers", direction, protocol: "-1", ports: null }]),
+      securityGroup("nodes", "old", [
+        { groupId: "sg-workers", direction, protocol, ports: protocol === "-1" ? null : [1, 443] },
+      ]),
       securityGroup("workers", "new"),
     ],
     routeTables: [table("old", [["10.1.0.0/16", target, active]])],
@@ -113,6 +119,9 @@ export const copyCases: readonly Case[] = [
   given(released, "the owner has suspended a process", withGroup({ suspended: ["AZRebalance"] })),
   given(released, "the tag is left", withGroup({ tags: { [HOLD_TAG]: "edited" } }), "hold GROUP-STILL-HELD"),
   given(kept, "the rule and the route exist", connected("ingress", "pcx-1")),
+  given(kept, "only a rule for UDP", connected("ingress", "pcx-1", true, "udp"), REMOVED),
+  given(keptUpTo(443), "the needed ports", connected("ingress", "pcx-1", true, "tcp")),
+  given(keptUpTo(444), "fewer ports", connected("ingress", "pcx-1", true, "tcp"), REMOVED),
   given(kept, "only an egress rule", connected("egress", "pcx-1"), REMOVED),
   given(kept, "a route to another target", connected("ingress", "tgw-1"), REMOVED),
   given(kept, "a blackhole route", connected("ingress", "pcx-1", false), REMOVED),

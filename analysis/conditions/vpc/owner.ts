@@ -1,6 +1,6 @@
 /** Conditions on old resources that another tool owns, and may change at any time. */
 import { z } from "zod";
-import type { AwsFacts, GroupFacts } from "../../aws.ts";
+import type { AwsFacts, GroupFacts, SecurityGroupFacts } from "../../aws.ts";
 import { defineRule, type Finding } from "../../finding.ts";
 import {
   activeProcesses,
@@ -129,18 +129,42 @@ const OWNER_REMOVED = defineRule({
   repair: "run pulumi refresh, then pulumi up at the stage that was last applied",
 });
 
+const Traffic = z.strictObject({
+  ipProtocol: z.string(),
+  fromPort: z.number().default(-1),
+  toPort: z.number().default(-1),
+});
+type Traffic = z.output<typeof Traffic>;
+
+const ALL_TRAFFIC = Traffic.parse({ ipProtocol: "-1" });
+
+const covers = (
+  { protocol, ports }: SecurityGroupFacts["references"][number],
+  { ipProtocol, fromPort, toPort }: Traffic,
+): boolean =>
+  protocol === "-1" ||
+  (protocol === ipProtocol &&
+    (fromPort < 0 || (ports !== null && ports[0] <= fromPort && toPort <= ports[1])));
+
+function trafficText({ ipProtocol, fromPort, toPort }: Traffic): string {
+  if (ipProtocol === "-1") return "all traffic";
+  return fromPort < 0 ? `protocol ${ipProtocol}` : `${ipProtocol} ${fromPort}-${toPort}`;
+}
+
 /** The owner's route tables still route to the new VPC, and its security groups still allow the new workers. */
 export const rulesKept = condition(
   z.strictObject({
     owner: z.enum(OWNERS),
     securityGroups: z.array(z.string()),
+    /** By security group: the rules that it needs instead of one for all traffic. */
+    limited: z.record(z.string(), z.array(Traffic)).default({}),
     newVpc: z.string(),
     /** The name of the new workers' security group. */
     newGroup: z.string(),
     routeTables: z.array(z.string()),
     newCidrs: z.array(z.string()),
   }),
-  ({ aws }, { owner, securityGroups, newVpc, newGroup, routeTables, newCidrs }) => {
+  ({ aws }, { owner, securityGroups, limited, newVpc, newGroup, routeTables, newCidrs }) => {
     const repair = `${OWNER_REMOVED.repair}. To prevent it: ${OWNER_TOOLS[owner].keepRules}`;
     const gone = (subject: string): Finding =>
       OWNER_REMOVED(subject, "no longer exists", {
@@ -150,14 +174,19 @@ export const rulesKept = condition(
     const rules = securityGroups.flatMap((id) => {
       const group = findSecurityGroup(aws, { id });
       if (group === undefined) return [gone(`security group ${id}`)];
-      if (
-        group.references.some(({ groupId, direction }) => direction === "ingress" && groupId === workers?.id)
-      )
-        return [];
+      const present = group.references.filter(
+        ({ groupId, direction }) => direction === "ingress" && groupId === workers?.id,
+      );
+      const lost = (limited[id] ?? [ALL_TRAFFIC]).filter((one) => !present.some((rule) => covers(rule, one)));
+      if (lost.length === 0) return [];
       return [
-        OWNER_REMOVED(`security group ${group.name} (${id})`, `has no rule that allows ${newGroup}`, {
-          repair,
-        }),
+        OWNER_REMOVED(
+          `security group ${group.name} (${id})`,
+          `has no rule that allows ${newGroup}: ${lost.map(trafficText).join(", ")}`,
+          {
+            repair,
+          },
+        ),
       ];
     });
     const routes = routeTables.flatMap((id) => {

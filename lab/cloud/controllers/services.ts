@@ -122,7 +122,8 @@ export async function startServiceController(
   return {
     errors: () => loop.errors(),
     balancerOf: async (namespace, name) => {
-      for (const deadline = Date.now() + WAIT_MS; Date.now() < deadline; await sleep(DELAY_MS)) {
+      const deadline = Date.now() + WAIT_MS;
+      while (Date.now() < deadline) {
         const state = [...managed.values()].find(
           ({ wanted }) => wanted.namespace === namespace && wanted.service === name,
         );
@@ -133,6 +134,7 @@ export async function startServiceController(
             dnsName: found.dnsName,
             hostedZoneId: await hostedZoneOf(loop.aws, found),
           };
+        await sleep(DELAY_MS);
       }
       throw new LabError(
         [

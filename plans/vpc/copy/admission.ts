@@ -1,7 +1,6 @@
 /** What the new nodes may reach in the security groups of the old VPC and of the control plane. */
 import type { AdmittedGroup, Traffic } from "../../../components/group-admission.ts";
 import type { CopyConfig } from "../../../config/vpc-copy.ts";
-import type { Reached } from "./order.ts";
 
 const tcp = (fromPort: number, toPort: number): Traffic => ({ ipProtocol: "tcp", fromPort, toPort });
 const ALL_TCP = tcp(1, 65_535);
@@ -28,13 +27,15 @@ export const workersToMembers = ({ old }: CopyConfig) => (old.owner === "kops" ?
 
 export const membersToOldMembers = ({ old }: CopyConfig) => (old.owner === "kops" ? KOPS_MEMBERS : undefined);
 
+type OldGroup = AdmittedGroup & { readonly securityGroupId: string };
+
 /** The owner's security groups that allow the new workers at a stage. */
-export function oldGroupsAt(config: CopyConfig, reached: Reached): AdmittedGroup[] {
+export function oldGroupsAt(config: CopyConfig, reached: (stage: string) => boolean): OldGroup[] {
   const { securityGroup: controlPlane, balancerSecurityGroups, apiPort: port } = config.controlPlane;
   // Workers, load balancer and control plane may share a group, and AWS rejects duplicate rules.
   const own = (ids: readonly string[]) => [...new Set(ids)].filter((id) => id !== controlPlane);
   const oldWorkers = reached("retire") ? [] : own(config.old.securityGroups);
-  const groups: AdmittedGroup[] = oldWorkers.map((id) => ({ name: id, securityGroupId: id }));
+  const groups: OldGroup[] = oldWorkers.map((id) => ({ name: id, securityGroupId: id }));
   if (reached("control-plane-retire")) return groups;
   if (controlPlane !== undefined)
     groups.push({

@@ -3,6 +3,7 @@ import type { Requirement } from "../../../analysis/conditions/index.ts";
 import type { Fleet, VpcSide } from "../../../analysis/vpc/groups.ts";
 import { balancerIdle, healthyTargets } from "../balancer-requirements.ts";
 import { FleetRequirements } from "../fleet-requirements.ts";
+import { oldGroupsAt } from "./admission.ts";
 import type { CopySettings } from "./settings.ts";
 import { namesOf } from "./texts.ts";
 
@@ -80,17 +81,18 @@ export class CopyRequirements extends FleetRequirements<CopySettings> {
 
   /** @param oldWorkers  false once the old workers' rules are no longer needed */
   rulesKept({ oldWorkers = true } = {}): Requirement {
-    const { old, new: vpc, workers, controlPlane } = this.settings.config;
-    const groups = [
-      ...(oldWorkers ? old.securityGroups : []),
-      controlPlane.securityGroup ?? [],
-      controlPlane.balancerSecurityGroups,
-    ].flat();
+    const { old, new: vpc, workers } = this.settings.config;
+    const groups = oldGroupsAt(this.settings.config, (stage) => stage === "retire" && !oldWorkers);
     return {
       condition: "rules-kept",
       with: {
         owner: old.owner,
-        securityGroups: [...new Set(groups)],
+        securityGroups: [...new Set(groups.map(({ securityGroupId }) => securityGroupId))],
+        limited: Object.fromEntries(
+          groups.flatMap(({ securityGroupId, accepts }) =>
+            accepts === undefined ? [] : [[securityGroupId, [...accepts]]],
+          ),
+        ),
         routeTables: old.routeTables,
         newVpc: vpc.name,
         newGroup: workers.securityGroup,
