@@ -77,8 +77,9 @@ async function removeNodes(layout: Layout, state: LabState): Promise<void> {
   try {
     const nodes = list(await api.get("/api/v1/nodes"), "items");
     for (const node of nodes) {
-      if (text(node, "spec", "providerID") !== undefined) continue;
       const name = text(node, "metadata", "name") ?? "";
+      // A shape gives this Node an instance, but no kubelet stops when that is terminated.
+      if (text(node, "spec", "providerID") !== undefined && name !== "control-plane") continue;
       await api.remove(`/api/v1/nodes/${name}`).catch((error: unknown) => {
         if (!(error instanceof ApiError && error.status === 404)) throw error;
       });

@@ -187,7 +187,7 @@ export const controlPlaneCases: readonly Case[] = [
       condition: "kops-names-follow",
       with: { cluster: "k", groups: ["nodes"], switched: ["api.internal.k"] },
     },
-    {},
+    { dns: [] },
     ["current", record()],
     ["no DNS", {}, "refuse KOPS-DNS"],
     ["an alias", record({ alias: { zoneId: "Z", evaluatesHealth: false } }), "refuse KOPS-DNS"],

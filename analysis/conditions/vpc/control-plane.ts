@@ -178,10 +178,13 @@ const KOPS_NAME_STALE = defineRule({
     "check that dns-controller, or external-dns if kOps uses that, runs in kube-system, and read its log",
 });
 
-/**
- * The names by which nodes reach the control plane have the addresses of exactly these groups' machines.
- * Source: kOps, upup/pkg/fi/cloudup/dns.go, `buildPrecreateDNSHostnames`.
- */
+/** The names by which nodes reach the control plane (kOps, upup/pkg/fi/cloudup/dns.go, `buildPrecreateDNSHostnames`). */
+export const kopsNames = (cluster: string): string[] => [
+  `api.internal.${cluster}`,
+  `kops-controller.internal.${cluster}`,
+];
+
+/** kOps' internal names have the addresses of exactly these groups' machines. */
 export const kopsNamesFollow = condition(
   z.strictObject({
     cluster: z.string(),
@@ -194,8 +197,7 @@ export const kopsNamesFollow = condition(
       .map(({ privateIp }) => privateIp)
       .sort()
       .join(", ");
-    const names = [`api.internal.${cluster}`, `kops-controller.internal.${cluster}`];
-    return names
+    return kopsNames(cluster)
       .filter((name) => !switched.includes(name))
       .flatMap((name) => {
         const record = aws.records.find((one) => one.name === name && one.type === "A");
@@ -212,5 +214,6 @@ export const kopsNamesFollow = condition(
           : [KOPS_NAME_STALE(name, `points to ${values} instead of ${addresses}`)];
       });
   },
-  ["aws"],
+  // Records are read only together with `dns`.
+  ["aws", "dns"],
 );

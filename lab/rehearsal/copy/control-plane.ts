@@ -11,7 +11,6 @@ import { KOPS_ETCD } from "../../control-plane/etcd-manager.ts";
 import { ControlPlane, PORTS } from "../../control-plane/index.ts";
 import { buildKopsControlPlane, KOPS_API, startDnsController } from "../../control-plane/kops.ts";
 import { routeNode } from "../../control-plane/route.ts";
-import { until } from "../../shapes/shape.ts";
 import { judgeMove, LEARNER } from "../vpc-move.ts";
 import { FACTOR } from "../vpc.ts";
 import { describeChanges } from "./ledger.ts";
@@ -57,10 +56,6 @@ async function grow(run: CopyRun, controlPlane: ControlPlane): Promise<Members> 
     await controlPlane.markNodes();
     await controlPlane.takeOver();
     await run.aws.ec2.send(new TerminateInstancesCommand({ InstanceIds: [run.old.controlPlaneInstance] }));
-    await until(
-      "the first Node is gone",
-      async () => (await run.api.find("/api/v1/nodes/control-plane")) === null,
-    );
     // Events expire, so only another key can show that this cluster loses nothing.
     await controlPlane.etcd.put(
       (await controlPlane.voter("events")) ?? "",

@@ -1,4 +1,5 @@
 /** Copy mode of plan `vpc` moves a cluster out of a VPC that another tool owns, and keeps owning. */
+import { kopsNames } from "../../../analysis/conditions/vpc/control-plane.ts";
 import { copyConfigFindings } from "../../../analysis/vpc/copy/config-findings.ts";
 import { dnsAccessOf } from "../../../cluster/dns.ts";
 import type { Reads } from "../../../cluster/world.ts";
@@ -53,14 +54,16 @@ function readsOf(settings: CopySettings): Reads {
   const { config, aws, etcd, ingresses } = settings;
   const moving = copyMoveOf(settings);
   const named = [...ingresses, ...(moving?.api === undefined ? [] : [moving.api])];
+  const dns = dnsAccessOf(
+    named.flatMap(({ dns }) => dns),
+    named.flatMap(({ balancers }) => [balancers.old, balancers.new]),
+  );
+  const internal = moving !== undefined && config.old.owner === "kops" ? kopsNames(config.clusterTag) : [];
   return {
     aws,
     etcd,
     otherEtcd: moving?.otherEtcd,
-    dns: dnsAccessOf(
-      named.flatMap(({ dns }) => dns),
-      named.flatMap(({ balancers }) => [balancers.old, balancers.new]),
-    ),
+    dns: { ...dns, names: [...dns.names, ...internal] },
     sources: sourcesAccess(config, aws),
   };
 }

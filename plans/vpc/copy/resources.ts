@@ -90,8 +90,9 @@ function allowOldVpc(
   { config, reached, options }: Site,
   { securityGroupId }: WorkerSecurityGroup,
   peering: readonly pulumi.Resource[],
-): GroupAdmission {
+): Pick<GroupAdmission, "resources"> {
   const old = oldGroupsAt(config, reached);
+  if (old.length === 0) return { resources: [] };
   return new GroupAdmission(
     "workers-admission",
     { clusterTag: config.clusterTag, groups: [{ name: "workers", securityGroupId }, ...old] },
