@@ -1,6 +1,7 @@
 /** A shape is an old cluster as one tool builds it: its names, tags, network, groups and load balancers. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Api } from "../../cluster/api.ts";
+import type { Controller } from "../cloud/controllers/loop.ts";
 import type { MotoClients } from "../cloud/endpoint/clients.ts";
 import type { Cloud } from "../cloud/index.ts";
 import { LabError } from "../cluster/errors.ts";
@@ -25,11 +26,6 @@ export interface Account {
   readonly progress: (line: string) => void;
   /** Registers a controller, which is then stopped with the lab. */
   readonly own: (controller: Controller) => void;
-}
-
-export interface Controller {
-  errors(): readonly string[];
-  stop(): Promise<void>;
 }
 
 export interface Target {

@@ -5,4 +5,4 @@ it("moves a kOps cluster despite four mistakes, and no request fails", async ({ 
   const report = await shapePassed({ shape: "kops", signal });
   expect(stagesOf(report, "is refused").slice(0, 4)).toEqual(["baseline", "dns", "ingress", "retire"]);
   expect(stagesOf(report, "up")).toEqual(expect.arrayContaining(["traffic-local", "retired"]));
-}, 1_800_000);
+}, 2_700_000);

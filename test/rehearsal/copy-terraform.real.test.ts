@@ -29,7 +29,13 @@ it("moves a Terraform cluster despite kill -9 in three stages, and no request fa
     workers: killedAt("workers", "autoscaling:CreateAutoScalingGroup"),
     drain: killedAt("drain", "autoscaling:TerminateInstanceInAutoScalingGroup"),
   };
-  const report = await shapePassed({ shape: "terraform", script, skipCheckpoints: false, signal });
+  const report = await shapePassed({
+    shape: "terraform",
+    script,
+    skipCheckpoints: false,
+    policyPacks: [],
+    signal,
+  });
   expect(stagesOf(report, "killed")).toEqual(Object.keys(script));
-  expect(stagesOf(report, "preview again")).toEqual(["workers", "retired"]);
+  expect(stagesOf(report, "preview again")).toEqual(["retired"]);
 }, 1_200_000);

@@ -41,7 +41,9 @@ async function rehearse(run: CopyRun, options: CopyOptions): Promise<void> {
   try {
     const end = await walk(run, options);
     await judge(run, "owner", "temporary changes are undone", () => verdicts.ownerRestored(run, end));
-    await judge(run, "lab", "controllers and data plane had no errors", () => verdicts.labUndisturbed(run));
+    await judge(run, "owner", "the Service controller works while the old nodes serve", () =>
+      verdicts.controllerUndisturbed(run),
+    );
     if (options.shape === "kops" && options.last === undefined) await rehearseCopiedControlPlane(run);
   } finally {
     report.seen(await watched.end());
@@ -50,6 +52,7 @@ async function rehearse(run: CopyRun, options: CopyOptions): Promise<void> {
     );
     await judge(run, "budgets", "every budget kept at every moment", () => watched.budgetVerdict());
   }
+  await judge(run, "data plane", "simulated every required socket", () => verdicts.dataPlaneWhole(run));
   await judge(run, "owner", "nothing was imported", () => verdicts.nothingImported(run));
   await judge(run, "owner", "nothing was deleted but instances", () => verdicts.nothingDeleted(run));
   await judge(run, "user data", "its secret was never shown or stored", () => verdicts.secretKept(run));
@@ -84,7 +87,7 @@ async function walk(
     // This preview has the launch templates, so it could show their user data.
     if (stage === "workers") await run.previews(stage);
     await (entries[stage]?.(run) ?? run.up(stage));
-    if (stage === "workers" || stage === last) await run.rests(stage);
+    if (stage === last) await run.rests(stage);
   };
   await enter("baseline");
   const stages = [...sentences(run.bench.config).keys()];

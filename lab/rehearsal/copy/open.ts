@@ -4,7 +4,7 @@ import type { V1Deployment } from "@kubernetes/client-node";
 import { openCluster } from "../../../cluster/connect.ts";
 import { motoClients } from "../../cloud/endpoint/clients.ts";
 import { SHAPES, type ShapeName } from "../../shapes/index.ts";
-import { until, ZONES, type Account, type Controller, type OldCluster } from "../../shapes/shape.ts";
+import { until, ZONES, type Account, type OldCluster } from "../../shapes/shape.ts";
 import { Bench } from "../bench.ts";
 import type { RehearsalOptions } from "../options.ts";
 import type { Report } from "../report.ts";
@@ -26,7 +26,6 @@ export interface OpenShape {
   readonly lab: VpcLab;
   readonly account: Account;
   readonly old: OldCluster;
-  readonly controllers: readonly Controller[];
   /** The owner's resources before the program has run. */
   readonly original: readonly Resource[];
 }
@@ -61,7 +60,6 @@ export async function openShape(options: ShapeOptions, report: Report): Promise<
 async function build(bench: Bench, lab: VpcLab, shape: ShapeName): Promise<OpenShape> {
   const { cloud } = lab;
   const { kubeconfig, context } = bench.lab;
-  const controllers: Controller[] = [];
   const dns = { zone: ZONE, zoneId: lab.place.zoneId };
   const account: Account = {
     ...dns,
@@ -72,7 +70,6 @@ async function build(bench: Bench, lab: VpcLab, shape: ShapeName): Promise<OpenS
     octet: lab.octets.old,
     progress: bench.options.progress,
     own: (controller) => {
-      controllers.push(controller);
       lab.surround(controller);
     },
   };
@@ -89,5 +86,5 @@ async function build(bench: Bench, lab: VpcLab, shape: ShapeName): Promise<OpenS
   for (const { name } of old.targets)
     await until(`${name} resolves`, () => resolver.resolve4(name).then(Boolean, () => false));
   await until("every target has been checked", () => !("initial" in lab.dataPlane.stats().targets));
-  return { bench, lab, account, old, controllers, original: await snapshot(account) };
+  return { bench, lab, account, old, original: await snapshot(account) };
 }

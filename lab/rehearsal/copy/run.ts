@@ -31,7 +31,6 @@ export class CopyRun {
   readonly aws: Account["aws"];
   readonly api: Account["api"];
   readonly old: OldCluster;
-  readonly controllers: OpenShape["controllers"];
   readonly ledger: Ledger;
   /** Every preview and update so far. */
   readonly results: EngineResult[] = [];
@@ -40,14 +39,13 @@ export class CopyRun {
   traffic: Traffic | undefined;
   readonly #account: Account;
 
-  constructor({ bench, lab, account, old, controllers, original }: OpenShape, report: Report) {
+  constructor({ bench, lab, account, old, original }: OpenShape, report: Report) {
     this.bench = bench;
     this.report = report;
     this.lab = lab;
     this.aws = account.aws;
     this.api = account.api;
     this.old = old;
-    this.controllers = controllers;
     this.ledger = new Ledger(original);
     this.#account = account;
   }
@@ -80,6 +78,7 @@ export class CopyRun {
     await this.edit((vpc) => {
       const { endpoints, ca, cert, key } = place.etcd;
       vpc.etcd = { endpoints: [...endpoints], cacert: ca, cert, key };
+      for (const ingress of vpc.ingresses) ingress.maxCutConnections = HELD_CONNECTIONS;
       shortenTimes(vpc);
     });
     await this.report.step("old cluster", "make adopt, with access to etcd", async () => {
@@ -174,10 +173,14 @@ export class CopyRun {
   }
 }
 
-/** Whether a call changes something and has this id among its parameters. */
+/** Whether a call changes something and has this id among its parameters, other than as a tag's value. */
 export const names = ({ params }: Bench["awsCalls"][number], id: string): boolean =>
-  JSON.stringify(params ?? {}).includes(JSON.stringify(id));
+  JSON.stringify(params ?? {}, (key, value: unknown) => (key === "Value" ? undefined : value)).includes(
+    JSON.stringify(id),
+  );
 
+/** The traffic client keeps up to this many connections open until their pod closes them, whatever DNS says. */
+const HELD_CONNECTIONS = 6;
 const ALIAS_TTL_SECONDS = 60 / FACTOR;
 
 function shortenTimes(vpc: CopySettings): void {

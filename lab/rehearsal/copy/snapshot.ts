@@ -134,7 +134,9 @@ const LISTS = {
 };
 
 async function objects({ api }: Account): Promise<Resource[]> {
-  const { items: nodes } = await api.get<{ items: V1Node[] }>("/api/v1/nodes");
+  const { items: nodes } = await api.get<{
+    items: (Pick<V1Node, "metadata"> & { spec?: Partial<NonNullable<V1Node["spec"]>> })[];
+  }>("/api/v1/nodes");
   const found = nodes.map(({ metadata, spec: { taints, ...spec } = {} }) =>
     resource(
       "Node",

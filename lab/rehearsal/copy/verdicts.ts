@@ -1,6 +1,7 @@
 /** Verdicts on a rehearsal of copy mode, from the lab's observations. Each returns a summary or throws. */
 import { readdir, readFile } from "node:fs/promises";
 import path from "node:path";
+import type { LoggedCall } from "../../cloud/index.ts";
 import { SECRET } from "../../shapes/shape.ts";
 import type { TrafficData } from "../../traffic/index.ts";
 import { describeChanges, type Change } from "./ledger.ts";
@@ -73,7 +74,12 @@ export async function secretKept({ bench, results, adopted }: CopyRun): Promise<
     { source: "make adopt", text: `${adopted.printed}\n${adopted.file}` },
     ...results.map(({ command, stdout, stderr, events }) => ({
       source: command,
-      text: [stdout, stderr, JSON.stringify(events)].join("\n"),
+      // Pulumi's SDK logs every resource's outputs at debug level, secrets included (runtime/resource.ts).
+      text: [
+        stdout,
+        stderr,
+        JSON.stringify(events.filter((one) => one.diagnosticEvent?.severity !== "debug")),
+      ].join("\n"),
     })),
   ];
   const leaks = texts.filter(({ text }) => reveals(text, SECRET)).map(({ source }) => source);
@@ -86,6 +92,22 @@ export async function secretKept({ bench, results, adopted }: CopyRun): Promise<
   return none(leaks, `searched ${texts.length} outputs and ${files.length} files of state and evidence`);
 }
 
-export function labUndisturbed({ lab, controllers }: CopyRun): string {
-  return none([...lab.dataPlane.problems(), ...controllers.flatMap((one) => one.errors())], "no problem");
+export function dataPlaneWhole({ lab }: CopyRun): string {
+  return none(lab.dataPlane.problems(), "no problem");
+}
+
+/** New nodes lack the exclusion label until `workers` has set it, and again from `retire` on. */
+const NOT_EXCLUDED = ["workers", "retire", "retired"];
+
+/** AWS refuses when the Service controller registers a new node with an old load balancer. */
+export async function controllerUndisturbed({ lab, traffic }: CopyRun): Promise<string> {
+  const spans = traffic?.summary().byStage ?? [];
+  const stages = (await readFile(lab.cloud.callLog, "utf8"))
+    .split("\n")
+    .slice(0, -1)
+    .map((line) => JSON.parse(line) as LoggedCall)
+    .filter(({ operation, status }) => operation.startsWith("elasticloadbalancing:Register") && status >= 400)
+    .map(({ time }) => spans.findLast(({ from }) => from <= Date.parse(time))?.label ?? "the setup");
+  const summary = `${stages.length} registrations refused, in: ${[...new Set(stages)].join(", ") || "no stage"}`;
+  return none(stages.every((stage) => NOT_EXCLUDED.includes(stage)) ? [] : [summary], summary);
 }
