@@ -81,7 +81,11 @@ export async function run(): Promise<StackOutputs> {
   for (const lost of lostRecordFindings(own, cluster.record)) await pulumi.log.warn(describe(lost));
   const report = reportStage(plan, transition, world);
   if (pulumi.runtime.isDryRun()) await pulumi.log.info(report.lines.join("\n"));
-  refuse([...report.refusals, ...conflicts.filter(blocks)]);
+  const refusals = [...report.refusals, ...conflicts.filter(blocks)];
+  // These would block the next attempt, so their repairs are shown now.
+  if (refusals.length > 0)
+    for (const held of report.warnings.filter(blocks)) await pulumi.log.warn(describe(held));
+  refuse(refusals);
   const warnings = [...definition.findings, ...state.findings, ...conflicts, ...readWarnings].filter(
     (finding) => !blocks(finding),
   );

@@ -4,7 +4,11 @@ import { BaseSequencer, type TestSpecification } from "vitest/node";
 export class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const rank = ({ moduleId }: TestSpecification): number =>
-      /(plan|killed|faults|mistakes)\.real\.test\.ts$|\.plan\.test\.ts$/u.test(moduleId) ? 0 : 1;
+      /(plan|killed|faults|mistakes|copy-kops|copy-terraform)\.real\.test\.ts$|\.plan\.test\.ts$/u.test(
+        moduleId,
+      )
+        ? 0
+        : 1;
     return (await super.sort(files)).toSorted((a, b) => rank(a) - rank(b));
   }
 }

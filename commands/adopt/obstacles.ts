@@ -55,7 +55,7 @@ export function obstacleReport(
     blocking.length > 0 &&
       `Apply the repairs above, then check again: make adopt${option("STACK=", stack)}${option("CONFIG=", configFile)}`,
     stack !== undefined && `Select or create the stack: pulumi stack select --create ${shellWord(stack)}`,
-    `Preview the first stage: pulumi preview${option("--config-file ", configFile)}`,
+    `Preview the first stage: pulumi preview --policy-pack policies${option("--config-file ", configFile)}`,
   ].filter((step) => step !== false);
   const verdict =
     blocking.length === 0 ? "Nothing blocks" : counted(blocking.length, "finding blocks", "findings block");

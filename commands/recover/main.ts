@@ -10,6 +10,7 @@ import { writeAtomically } from "../runtime/files.ts";
 import { accessOf, configOf } from "../cli/stack-config.ts";
 import { stopSignal } from "../runtime/stop.ts";
 import { runTool } from "../cli/tool.ts";
+import { shellWord } from "../../analysis/support/shell.ts";
 import { PulumiCli } from "../../cluster/pulumi.ts";
 import { NameError, recover, type Outcome } from "./recover.ts";
 
@@ -94,7 +95,9 @@ async function find(
 async function agreed(yes: boolean, signal: AbortSignal): Promise<boolean> {
   if (yes) return true;
   if (!process.stdin.isTTY) {
-    say("\nNothing was changed, because there is no terminal for confirmation. Run it again with --yes.");
+    say(
+      `\nNothing was changed, because there is no terminal for confirmation. Run it again with --yes:\n  node commands/recover/main.ts ${[...process.argv.slice(2), "--yes"].map(shellWord).join(" ")}`,
+    );
     return false;
   }
   const terminal = createInterface({ input: process.stdin, output: process.stdout });

@@ -21,7 +21,7 @@ describe.concurrent("make recover", () => {
     const asked = await bench.run("--stack", "prod");
     expect(asked).toMatchObject({ code: 1, stderr: "" });
     expect(asked.stdout).toMatch(/^runs again {2}Command {2}drain-drain-workers {2}/);
-    expect(asked.stdout).toContain("Run it again with --yes");
+    expect(asked.stdout).toMatch(/node commands\/recover\/main.ts .*--yes/);
     expect(bench.changes).toEqual([]);
 
     const done = await bench.run("--stack", "prod", "--yes");

@@ -2,6 +2,7 @@
 import { z } from "zod";
 import type { DnsAnswer, LoadBalancerFacts, RecordFacts } from "../../aws.ts";
 import { defineRule, UNDECIDED, type Finding } from "../../finding.ts";
+import { shellWord } from "../../support/shell.ts";
 import {
   addressesOf,
   answersFor,
@@ -70,10 +71,31 @@ export function recordFindings(world: WorldWith<"aws">, zones: Zones, wanted: Ba
         });
       const { cause, stop } = likelyCause(world, record);
       return RECORD_ELSEWHERE(subject, `${message}. If it was set back, the likely cause is ${cause}`, {
-        repair: `${stop}. Then point the record to the expected load balancer`,
+        repair: `${stop}. Then ${upsertText(record, wanted[0])}`,
       });
     });
   });
+}
+
+/** A stack at rest runs no command again, so the user has to change the record. */
+function upsertText(
+  { zoneId, name, type, ttlSeconds, alias, setIdentifier }: RecordFacts,
+  to?: LoadBalancerFacts,
+): string {
+  if (to === undefined || setIdentifier !== undefined)
+    return "point the record to the expected load balancer";
+  const target =
+    alias === undefined
+      ? { TTL: ttlSeconds, ResourceRecords: [{ Value: to.dnsName }] }
+      : {
+          AliasTarget: {
+            HostedZoneId: to.aliasZoneId,
+            DNSName: to.dnsName,
+            EvaluateTargetHealth: alias.evaluatesHealth,
+          },
+        };
+  const batch = { Changes: [{ Action: "UPSERT", ResourceRecordSet: { Name: name, Type: type, ...target } }] };
+  return `run: aws route53 change-resource-record-sets --hosted-zone-id ${shellWord(zoneId)} --change-batch ${shellWord(JSON.stringify(batch))}`;
 }
 
 /** Names the tool that has probably set a record back, and how to stop it. */

@@ -160,7 +160,7 @@ const BALANCER_CUTS = defineRule({
   severity: "warn",
   rule: "the config may allow some open connections to be cut when the old load balancer is retired",
   repair:
-    "no action is needed if these are scanners. Otherwise look for clients that still use the old address",
+    "no action is needed if these are scanners or clients that reconnect. Otherwise look for clients that still use the old address",
 });
 
 const BALANCER_BUSY = defineRule({
@@ -196,7 +196,7 @@ export const balancerIdle = condition(
     const rest =
       found.kind === "classic"
         ? "For a Classic Load Balancer this is an estimate that includes connections to its instances. If its RequestCount shows no clients"
-        : "If only scanners are left";
+        : "If only scanners, or long-lived connections whose clients reconnect, are left";
     const repair = `${BALANCER_BUSY.repair}. ${rest}, set ${setting}`;
     return [BALANCER_BUSY(subject, message, { repair })];
   },

@@ -35,14 +35,14 @@ const NODE_UNTAINTED = defineRule({
   code: "NODE-UNTAINTED",
   severity: "hold",
   rule: "every worker that will be drained must have the plan's taint, so that no new pod is scheduled on it",
-  repair: "run pulumi up again, or add the taint with kubectl taint",
+  repair: "add the taint with kubectl taint",
 });
 
 const NODE_TAINTED = defineRule({
   code: "NODE-TAINTED",
   severity: "hold",
   rule: "workers that should accept pods must not have the plan's taint",
-  repair: "run pulumi up again, or remove the taint with kubectl taint",
+  repair: "remove the taint with kubectl taint",
 });
 
 /** Every selected worker has the taint, or none has it if `present` is false. It also holds if no worker is left. */
@@ -59,7 +59,7 @@ export const nodesTainted = condition(
           const text = `${taint.key}=${taint.value}:${taint.effect}`;
           const message = `is a worker in ${selectionText(selection)} and ${present ? "lacks" : "has"} the taint ${text}`;
           return (present ? NODE_UNTAINTED : NODE_TAINTED)(`Node ${node.name}`, message, {
-            repair: `run pulumi up again, or kubectl taint node ${node.name} ${text}${present ? "" : "-"}`,
+            repair: `kubectl taint node ${node.name} ${text}${present ? "" : "-"}`,
           });
         }),
       ...(present ? autoscalerTagFindings(world.aws, selection, workers, taint) : []),

@@ -3,6 +3,7 @@ import { z } from "zod";
 import type { AwsFacts } from "../../aws.ts";
 import { shellWord } from "../../support/shell.ts";
 import { vpcsNamed } from "../select.ts";
+import { COPY_OF_TAG } from "./blueprint.ts";
 import { HELD_PROCESSES, HOLD_TAG, parseHold, sizeText, type Hold, type HoldEntry } from "./hold.ts";
 import { OWNERS } from "./names.ts";
 import { OWNER_TOOLS } from "./owner-tools.ts";
@@ -50,6 +51,7 @@ export function ownerReportLines(handover: Handover, observed: Observed): string
     controlPlane === undefined
       ? `The workers now run in VPC ${code(newVpc)}. The control plane has not moved.`
       : `The workers and the control plane now run in VPC ${code(newVpc)}.`,
+    ...copiesLines(observed),
     ...section("Changed temporarily", [
       ...allGroups(handover).flatMap((name) => holdItems(name, observed)),
       ...ruleItems(handover, observed),
@@ -59,10 +61,23 @@ export function ownerReportLines(handover: Handover, observed: Observed): string
     ...section("Do not remove", keepItems(handover)),
     ...section(`Using ${tool.name} from now on`, [
       ...tool.afterwards,
+      ...(controlPlane === undefined
+        ? [
+            "A new Service of type LoadBalancer does not work, because the cloud controller creates its load balancer in the old VPC.",
+          ]
+        : []),
       ...(handover.peered
         ? [`The new nodes need their routes and rules in the old VPC: ${tool.keepRules}.`]
         : []),
     ]),
+  ];
+}
+
+function copiesLines({ aws, runs: [last] }: Observed): string[] {
+  const copies = aws.groups.filter(({ tags }) => COPY_OF_TAG in tags).map(({ name }) => name);
+  if (copies.length === 0) return [];
+  return [
+    `${last === undefined ? "A Pulumi stack" : `Pulumi stack ${code(last.stack)}`} manages that VPC and the copies of your groups: ${codes(copies)}.`,
   ];
 }
 
@@ -88,7 +103,7 @@ const time = (at: string): string => at.replace(/\.\d+Z$/, "Z");
 
 function stageText(stage: string, { runs }: Observed): string {
   const first = runs.findLast((run) => run.stage === stage);
-  return `stage ${code(stage)}${first === undefined ? "" : ` (${time(first.finishedAt)})`}`;
+  return `stage ${code(stage)}${first === undefined ? "" : ` (begun ${time(first.finishedAt)})`}`;
 }
 
 /** A group has several holds if a stage was undone and applied again. */

@@ -45,7 +45,7 @@ const KOPS: OwnerTool = {
   afterwards: [
     "**Never run `kops delete cluster` to clean up.** It selects resources by the cluster's tags, so it also deletes the new ones, the volumes and the state store's files.",
     "`kops update cluster` does not update the copies. Their user data has a hash of the node configuration. After an update that changes it, such as an upgrade, new instances cannot join until `pulumi up` has copied the new user data. Run it after every update.",
-    "`kops rolling-update cluster` and `kops validate cluster` match Auto Scaling groups by name, so they neither replace nor validate the new nodes.",
+    "`kops rolling-update cluster` and `kops validate cluster` match Auto Scaling groups by name, so they neither replace nor validate the new nodes. The autoscaler addon does not scale them either.",
   ],
 };
 
