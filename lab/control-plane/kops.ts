@@ -6,11 +6,12 @@ import {
   ModifyLoadBalancerAttributesCommand,
 } from "@aws-sdk/client-elastic-load-balancing-v2";
 import { ChangeResourceRecordSetsCommand, type ResourceRecordSet } from "@aws-sdk/client-route-53";
+import type { Controller } from "../cloud/controllers/loop.ts";
 import { makeProfile } from "../cloud/existing.ts";
 import { messageOf } from "../cluster/errors.ts";
 import { createBalancer } from "../shapes/balancers.ts";
 import { createGroup } from "../shapes/machines.ts";
-import { tagged, tagList, ZONES, type Account, type Controller, type OldCluster } from "../shapes/shape.ts";
+import { tagged, tagList, ZONES, type Account, type OldCluster } from "../shapes/shape.ts";
 import { KOPS_ETCD, kopsMemberName } from "./etcd-manager.ts";
 import { PORTS, type ControlPlane } from "./index.ts";
 
