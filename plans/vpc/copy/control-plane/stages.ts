@@ -62,6 +62,7 @@ function moveMember(member: CopiedMember, moved: number, members: readonly Copie
     ],
     sideEffects: ({ api, config }) => [
       `only ${members.length - 1} of ${members.length} members of each etcd cluster vote during the move; if another one fails, etcd accepts no writes until one of them is back`,
+      "the copy is created after the old machine is terminated, and needs iam:PassRole on the control plane's role. No gate checks that permission",
       "pods that are not tied to the machine are evicted, within their PodDisruptionBudgets",
       `the owner's group ${member.old.group} has size 0 and launches nothing until 'control-plane-retire'`,
       `a cloud controller that becomes the leader on the new machine creates load balancers in ${config.new.name}, and can no longer maintain those in ${config.old.name}`,
