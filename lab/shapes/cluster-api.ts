@@ -112,7 +112,7 @@ async function createSecurityGroups(vpc: OldVpc) {
   const node = await vpc.securityGroup(tags("node", "node"));
   const lb = await vpc.securityGroup(tags("lb", "lb", MEMBER));
   const controlPlane = await vpc.securityGroup(tags("controlplane", "controlplane"));
-  const calico = [tcp(179), { IpProtocol: "4" }];
+  const calico = [tcp(179), { IpProtocol: "4", FromPort: -1, ToPort: -1 }];
   await vpc.allow(node, "0.0.0.0/0", tcp(30_000, 32_767));
   for (const source of [node, controlPlane]) {
     await vpc.allow(node, source, tcp(10_250), ...calico);
