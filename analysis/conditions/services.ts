@@ -1,6 +1,6 @@
 /** Helpers for conditions on a Service and its pods. */
 import { defineRule, type Finding } from "../finding.ts";
-import type { Inventory, PodFacts, ServiceFacts } from "../inventory.ts";
+import type { Inventory, ServiceFacts } from "../inventory.ts";
 import { nearest } from "../support/suggest.ts";
 import { required } from "../unread.ts";
 
@@ -25,22 +25,3 @@ export function onService(
   const repair = suggestion === null ? undefined : `did you mean '${suggestion}'?`;
   return [SERVICE_ABSENT(`Service ${namespace}/${service}`, "does not exist", { repair })];
 }
-
-/** The pods that a Service selects, except finished ones. A Service without a selector has none. */
-export function servicePods(
-  { pods }: Pick<Inventory, "pods">,
-  { namespace, selector }: Pick<ServiceFacts, "namespace" | "selector">,
-): PodFacts[] {
-  const wanted = Object.entries(selector);
-  if (wanted.length === 0) return [];
-  return pods.filter(
-    (pod) =>
-      pod.namespace === namespace &&
-      pod.phase !== "Succeeded" &&
-      pod.phase !== "Failed" &&
-      wanted.every(([key, value]) => pod.labels[key] === value),
-  );
-}
-
-/** A terminating pod gets no new connections, even while it is Ready. */
-export const isServing = ({ ready, terminating }: PodFacts): boolean => ready && !terminating;

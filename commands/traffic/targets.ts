@@ -7,7 +7,8 @@
 import type { V1Node, V1Pod, V1Service } from "@kubernetes/client-node";
 import { z } from "zod";
 import type { TargetFacts, TargetGroupFacts } from "../../analysis/aws.ts";
-import { SERVICE_ABSENT, isServing, servicePods } from "../../analysis/conditions/services.ts";
+import { SERVICE_ABSENT } from "../../analysis/conditions/services.ts";
+import { isServing, servicePods } from "../../analysis/workloads/service-pods.ts";
 import { TARGETS_LEFT, TARGETS_UNHEALTHY } from "../../analysis/conditions/vpc/traffic.ts";
 import { defineRule, type Finding } from "../../analysis/finding.ts";
 import { instanceIdOf } from "../../analysis/vpc/select.ts";

@@ -10,7 +10,8 @@ import { eksFindings, ungroupedFindings } from "../../vpc/fit/workers.ts";
 import { vpcsNamed } from "../../vpc/select.ts";
 import { dataOnNodes } from "../../workloads/node-data.ts";
 import { condition } from "../condition.ts";
-import { InVpc, onWorkers, shortList, vpcFindings } from "./selection.ts";
+import { InVpc, onWorkers, vpcFindings } from "./selection.ts";
+import { shortList } from "../../support/text.ts";
 
 const OldWorkers = InVpc.extend({ leaveBehind: LeftBehind });
 

@@ -5,7 +5,7 @@ import { defineRule, type Finding } from "../../finding.ts";
 import type { Inventory, NodeFacts } from "../../inventory.ts";
 import { CLUSTER_TAG, instanceIdOf, providerIdsKnown, vpcsNamed } from "../../vpc/select.ts";
 import { findSecurityGroup } from "./security-groups.ts";
-import { shortList } from "./selection.ts";
+import { shortList } from "../../support/text.ts";
 import { notRead } from "../../unread.ts";
 import { condition } from "../condition.ts";
 

@@ -16,8 +16,9 @@ import { settingFindings } from "../../vpc/copy/ingress-settings.ts";
 import { IngressParams, listedListeners, serviceKey, type OldIngress } from "../../vpc/copy/ingress.ts";
 import { nodePortFindings } from "../../vpc/copy/node-ports.ts";
 import { condition } from "../condition.ts";
-import { onService, servicePods } from "../services.ts";
-import { shortList } from "./selection.ts";
+import { onService } from "../services.ts";
+import { servicePods } from "../../workloads/service-pods.ts";
+import { shortList } from "../../support/text.ts";
 import { SERVICE_SELECTOR, targetDetail, TARGETS_UNHEALTHY } from "./traffic.ts";
 
 const INGRESS_BALANCER = defineRule({

@@ -2,9 +2,9 @@
 import { z } from "zod";
 import type { AwsFacts, InterfaceFacts, VpcDependentFacts, VpcFacts } from "../../aws.ts";
 import { defineRule } from "../../finding.ts";
-import { counted } from "../../support/text.ts";
+import { counted, shortList } from "../../support/text.ts";
 import { vpcsNamed } from "../../vpc/select.ts";
-import { shortList, vpcFindings } from "./selection.ts";
+import { vpcFindings } from "./selection.ts";
 import { condition } from "../condition.ts";
 
 /** The parts of a VPC that the program created or adopted, and deletes with it. */

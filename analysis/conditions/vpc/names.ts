@@ -26,7 +26,7 @@ import {
   RECORD_ABSENT,
   RECORD_ELSEWHERE,
 } from "./dns.ts";
-import { shortList } from "./selection.ts";
+import { shortList } from "../../support/text.ts";
 
 type DnsWorld = WorldWith<"aws" | "dns">;
 type Balancers = readonly LoadBalancerFacts[];

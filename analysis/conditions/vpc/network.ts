@@ -4,8 +4,10 @@ import type { AwsFacts, PeeringFacts, RouteTableFacts, VpcFacts } from "../../aw
 import { defineRule, type Finding } from "../../finding.ts";
 import { PEERING_INACTIVE } from "../../planned/peerings.ts";
 import { contains, parseRange } from "../../vpc/ranges.ts";
+import { tablesInUse } from "../../vpc/route-tables.ts";
 import { vpcsNamed } from "../../vpc/select.ts";
-import { shortList, vpcFindings } from "./selection.ts";
+import { shortList } from "../../support/text.ts";
+import { vpcFindings } from "./selection.ts";
 import { condition } from "../condition.ts";
 
 const VPC_PENDING = defineRule({
@@ -103,14 +105,6 @@ function routeFindings(aws: AwsFacts, peering: PeeringFacts, one: VpcFacts, othe
       ];
     }),
   );
-}
-
-/** The route tables with associated subnets, and the main table if any subnet has no association. */
-export function tablesInUse({ routeTables, subnets }: AwsFacts, vpc: VpcFacts): RouteTableFacts[] {
-  const tables = routeTables.filter(({ vpcId }) => vpcId === vpc.id);
-  const associated = new Set(tables.flatMap(({ subnetIds }) => subnetIds));
-  const rest = subnets.some(({ vpcId, id }) => vpcId === vpc.id && !associated.has(id));
-  return tables.filter(({ main, subnetIds }) => subnetIds.length > 0 || (main && rest));
 }
 
 /** Whether the most specific route that covers the CIDR, and every route inside it, is active and goes to the target. */

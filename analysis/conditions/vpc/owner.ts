@@ -15,7 +15,7 @@ import { OWNERS } from "../../vpc/copy/names.ts";
 import { OWNER_TOOLS } from "../../vpc/copy/owner-tools.ts";
 import { condition } from "../condition.ts";
 import { findSecurityGroup } from "./security-groups.ts";
-import { shortList } from "./selection.ts";
+import { shortList } from "../../support/text.ts";
 
 const Groups = z.strictObject({ groups: z.array(z.string()) });
 const Owned = Groups.extend({ owner: z.enum(OWNERS) });

@@ -4,7 +4,7 @@ import { defineRule } from "../../finding.ts";
 import { contains, parseRange } from "../../vpc/ranges.ts";
 import { instanceIdOf, vpcsNamed } from "../../vpc/select.ts";
 import { condition } from "../condition.ts";
-import { shortList } from "./selection.ts";
+import { shortList } from "../../support/text.ts";
 
 const PEERING_IN_USE = defineRule({
   code: "PEERING-IN-USE",

@@ -4,7 +4,7 @@ import { defineRule } from "../../finding.ts";
 import { Mode } from "../../vpc/fit/ways-out.ts";
 import { within } from "../../vpc/ranges.ts";
 import { condition } from "../condition.ts";
-import { shortList } from "./selection.ts";
+import { shortList } from "../../support/text.ts";
 
 /** Source: EKS user guide, "Enable outbound internet access for Pods". */
 const PODS_SNAT = defineRule({

@@ -1,6 +1,7 @@
 /** Selects the workers of one VPC for a condition. */
 import { z } from "zod";
 import { defineRule, type Finding } from "../../finding.ts";
+import { shortList } from "../../support/text.ts";
 import { providerIdsKnown, vpcsNamed, workersOf, type Workers } from "../../vpc/select.ts";
 import { notRead } from "../../unread.ts";
 import type { WorldWith } from "../../world.ts";
@@ -89,10 +90,4 @@ function providerIdFindings({ withoutInstance, withoutNode }: Workers, vpc: stri
   return withoutInstance
     .filter(({ providerId }) => providerId === null)
     .map((node) => NODE_PLACE_UNKNOWN(`Node ${node.name}`, message));
-}
-
-/** `a, b, c and 4 more`. */
-export function shortList(names: readonly string[], most = 5): string {
-  const more = names.length - most;
-  return `${names.slice(0, most).join(", ")}${more > 0 ? ` and ${more} more` : ""}`;
 }

@@ -5,7 +5,7 @@ import { servingPods } from "../../workloads/endpoints.ts";
 import { defineRule, type Finding } from "../../finding.ts";
 import { instanceIdOf, providerIdsKnown } from "../../vpc/select.ts";
 import { onService } from "../services.ts";
-import { shortList } from "./selection.ts";
+import { shortList } from "../../support/text.ts";
 import { notRead } from "../../unread.ts";
 import { condition } from "../condition.ts";
 

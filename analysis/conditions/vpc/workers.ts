@@ -14,7 +14,8 @@ import { preemptionFindings } from "../../placement/preemption-findings.ts";
 import type { Worker } from "../../vpc/select.ts";
 import { volumeZoneFindings } from "../../vpc/volume-zones.ts";
 import { admissionFindings, NODE_NOT_EMPTY } from "../drains.ts";
-import { onService, servicePods } from "../services.ts";
+import { onService } from "../services.ts";
+import { servicePods } from "../../workloads/service-pods.ts";
 import {
   GroupsBySide,
   Drained,
@@ -22,10 +23,10 @@ import {
   onWorkers,
   selectionText,
   Selected,
-  shortList,
   TaintParam,
   type WorkerSelection,
 } from "./selection.ts";
+import { shortList } from "../../support/text.ts";
 import { attempt, notRead, required } from "../../unread.ts";
 import { condition } from "../condition.ts";
 

@@ -1,6 +1,6 @@
 /** Follows each listener of an old load balancer to a port of the Service, and finds ports that would close or change. */
 import type { ListenerSettings } from "../../balancers.ts";
-import { servicePods } from "../../conditions/services.ts";
+import { servicePods } from "../../workloads/service-pods.ts";
 import { defineRule, type Finding } from "../../finding.ts";
 import type { ServiceFacts } from "../../inventory.ts";
 import { listedListeners, serviceKey, type ListedListener, type OldIngress } from "./ingress.ts";

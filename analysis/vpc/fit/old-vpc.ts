@@ -1,8 +1,8 @@
 /** Compares the old VPC with the config, and finds the routes that stand in the way of a peering. */
 import { z } from "zod";
 import type { AwsFacts, RouteTableFacts, VpcFacts } from "../../aws.ts";
-import { tablesInUse } from "../../conditions/vpc/network.ts";
-import { shortList } from "../../conditions/vpc/selection.ts";
+import { tablesInUse } from "../route-tables.ts";
+import { shortList } from "../../support/text.ts";
 import { defineRule, type Finding } from "../../finding.ts";
 import { sameRange, within } from "../ranges.ts";
 

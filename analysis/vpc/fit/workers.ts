@@ -1,6 +1,6 @@
 /** Finds the workers that the plan cannot replace, because it replaces only listed Auto Scaling groups. */
 import type { AwsFacts, InstanceFacts } from "../../aws.ts";
-import { shortList } from "../../conditions/vpc/selection.ts";
+import { shortList } from "../../support/text.ts";
 import { defineRule, type Finding } from "../../finding.ts";
 import type { Inventory, NodeFacts } from "../../inventory.ts";
 import { CLUSTER_TAG, instanceIdOf, vpcsNamed, type Worker } from "../select.ts";

@@ -1,6 +1,6 @@
 /** The loop that moves the ingress pods: observe, evict the pods that can go now, repeat. */
 import { BudgetIndex } from "../../../analysis/budgets/budgets.ts";
-import { isServing, servicePods } from "../../../analysis/conditions/services.ts";
+import { isServing, servicePods } from "../../../analysis/workloads/service-pods.ts";
 import { podKey, type Inventory, type PodFacts, type ServiceFacts } from "../../../analysis/inventory.ts";
 import { defineRule, type Finding } from "../../../analysis/finding.ts";
 import { evict } from "../../../cluster/actions.ts";

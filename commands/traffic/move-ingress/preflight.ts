@@ -1,7 +1,8 @@
 /** Finds reasons not to move the ingress pods, before the first eviction. */
 import { INGRESS_ALONE } from "../../../analysis/conditions/vpc/ingress.ts";
 import { budgetFindings } from "../../../analysis/budgets/findings.ts";
-import { SERVICE_ABSENT, isServing, servicePods } from "../../../analysis/conditions/services.ts";
+import { SERVICE_ABSENT } from "../../../analysis/conditions/services.ts";
+import { isServing, servicePods } from "../../../analysis/workloads/service-pods.ts";
 import { classifyPods, drainFindings } from "../../../analysis/drain/filters.ts";
 import {
   podKey,
